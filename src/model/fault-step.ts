@@ -1,3 +1,4 @@
+import type { DoseTraits } from './dose.ts';
 import { defaultFault, type FaultName } from './fault.ts';
 import type { Plan } from './plan.ts';
 import { isUsersCluster } from './provider-traits.ts';
@@ -53,9 +54,14 @@ export function appendsCrash({ faults, provider }: Pick<Plan, 'faults' | 'provid
   return asksForCrash(faults) && !isUsersCluster(provider.name);
 }
 
-/** Whether the rules of `faults.crash` apply to a fault, be it appended, a step or a suite's row. */
+/** Whether a fault is the kill of `faults.crash`, be it appended, a step or a suite's row. */
 export function isCrash({ crash = false }: FaultPlan, name: FaultName | undefined): boolean {
   return crash && name === crashStep.fault;
+}
+
+/** Whether `faults.crash` lets a lone server return to its last snapshot. A power loss has its own rule. */
+export function hasSnapshotRule({ crash = false }: FaultPlan, { losses }: DoseTraits): boolean {
+  return crash && (losses === 'sudden-death' || losses === 'power');
 }
 
 /** The faults of a plan in order, without repetitions. */

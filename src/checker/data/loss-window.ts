@@ -131,7 +131,6 @@ export function lossWindow(
       const fromUs = deathUs - suddenDeathMs * 1000;
       const text = `in the ${formatMs(suddenDeathMs)} before the sudden death`;
       const promoted = promotionOf(run, fault, target);
-      if (losses === 'power' && promoted === null) return window(fromUs, toUs, text);
       const savedUs = durabilityOf(run, fault.id, target)?.savedUs ?? null;
       if (savedUs !== null && promoted === null)
         return window(
@@ -139,6 +138,7 @@ export function lossWindow(
           toUs,
           "between a lone server's last snapshot and its crash",
         );
+      if (losses === 'power' && promoted === null) return window(fromUs, toUs, text);
       const promotedUid = promoted?.uid ?? null;
       const copied = replicatedAt(run, fault, target, { deathUs, promotedUid });
       return window(fromUs, toUs, `${text} and copied by no replica`, {

@@ -1,5 +1,6 @@
+import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
-import { isCrash } from '../../model/fault-step.ts';
+import { hasSnapshotRule } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { lostWrites } from '../compare/figures.ts';
 import { allowedJobLoss, findingOfLoss } from './losses.ts';
@@ -27,7 +28,7 @@ function withPromise({ faults, plan }: Report, answer: Rpo): Rpo {
     .sort((a, b) => (b.measuredMs ?? 0) - (a.measuredMs ?? 0));
   if (!worst) return answer;
   const { measuredMs, promise, mode, name } = worst;
-  const what = isCrash(plan.faults, name) ? 'crash' : 'power loss';
+  const what = hasSnapshotRule(plan.faults, traitsOf({ name })) ? 'crash' : 'power loss';
   const clauses = [
     answer.more,
     ...(measuredMs ? [`the ${what} cost ${formatMs(measuredMs)} of writes`] : []),

@@ -1,7 +1,7 @@
 /** What a result says of `faults.crash`: each fault, the one that failed, and a crash that never ran. */
 import { traitsOf } from '../../fault/catalogue.ts';
 import { defaultFault, type FaultRecord } from '../../model/fault.ts';
-import { appendsCrash, isCrash, testsCrash } from '../../model/fault-step.ts';
+import { appendsCrash, hasSnapshotRule, isCrash, testsCrash } from '../../model/fault-step.ts';
 import { isShipped } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import type { Report } from '../../model/report.ts';
@@ -43,20 +43,24 @@ export function hasCrashed({ faults }: Report): boolean {
   return faults.some(({ name }) => traitsOf({ name }).losses === 'sudden-death');
 }
 
+function usedSnapshotRule({ plan, faults }: Report): boolean {
+  return faults.some(({ name, rpo }) => rpo && hasSnapshotRule(plan.faults, traitsOf({ name })));
+}
+
 /** At most one note: why no crash was tested, or what to set after a crash that lost writes. */
 export function crashNotes(report: Report): readonly string[] {
-  if (hasCrashed(report)) return lostWrites(report) ? lossAdvice(report) : [];
+  if (hasCrashed(report) || usedSnapshotRule(report))
+    return lostWrites(report) ? lossAdvice(report) : [];
   const why = whyNoCrash(report);
   return why === null ? [] : [`No crash was tested${why}`];
 }
 
 function lossAdvice(report: Report): readonly string[] {
-  const { plan, faults, verdict } = report;
+  const { plan, verdict } = report;
   if (plan.assert.loss === 'any') return [];
   const forCache = 'If this Redis is a cache, set assert.loss: any in the plan';
   if (failsOnlyInCrash(report)) return [forCache];
-  if (verdict !== 'pass' || !faults.some(({ name, rpo }) => rpo && isCrash(plan.faults, name)))
-    return [];
+  if (verdict !== 'pass' || !usedSnapshotRule(report)) return [];
   return [
     `A crash loses the writes since the last snapshot. An append-only file keeps them, and assert.loss: strict demands that. ${forCache}`,
   ];

@@ -6,7 +6,7 @@ import { UnsuitableFaultError } from '../../../model/errors.ts';
 import { attemptId } from '../../../model/event/fault.ts';
 import type { FaultName, FaultTarget } from '../../../model/fault.ts';
 import { targetRoleText } from '../../../model/fault.ts';
-import { isCrash } from '../../../model/fault-step.ts';
+import { hasSnapshotRule } from '../../../model/fault-step.ts';
 import type { Draw } from '../../../model/target.ts';
 import { faultSequence, plainDelete } from '../../../topology/plain-delete.ts';
 import type { Expectation } from '../../../topology/topology.ts';
@@ -94,7 +94,7 @@ export async function injectFault(
     throw new NoFaultTarget(error.message, { cause: error });
   });
   const hasReplicas = expectation.shards.some(({ members }) => members.length > 1);
-  if (isCrash(plan.faults, fault.name) && !hasReplicas && !joint)
+  if (hasSnapshotRule(plan.faults, fault) && !hasReplicas && !joint)
     await recordLastSnapshot(context, injection, aimed);
 
   for (const target of targets) {

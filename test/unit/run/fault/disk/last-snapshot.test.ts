@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
+import { lossWindow } from '../../../../../src/checker/data/loss-window.ts';
+import { builtFaults, findFault } from '../../../../../src/fault/catalogue.ts';
 import { InfrastructureError } from '../../../../../src/model/errors.ts';
+import { hasSnapshotRule } from '../../../../../src/model/fault-step.ts';
 import { recordLastSnapshot } from '../../../../../src/run/fault/disk/durability.ts';
 import { victim } from '../../../checker/script-plan.ts';
+import { indexedFault, runIndexOf } from '../../../checker/small-index.ts';
 
 /** The recorded times of a snapshot, 100 s into a run whose server started at 70 s. */
 async function recorded({ save = '300 100', aof = 0, loss = 'window', maySave = true, id = 'f2' }) {
@@ -35,4 +39,26 @@ test.each([
 
 test('a first fault is refused where no snapshot can precede it', async () => {
   await expect(recorded({ maySave: false, id: 'f1' })).rejects.toThrow('allow BGSAVE');
+});
+
+const suddenDeaths = ['process-kill', 'container-restart', 'node-stop', 'zone-outage'];
+
+test('the rule covers every sudden death, and only with faults.crash', () => {
+  const covered = (faults) =>
+    builtFaults.filter((name) => hasSnapshotRule(faults, findFault(name)));
+  expect([covered({ crash: true }), covered({})]).toEqual([suddenDeaths, []]);
+});
+
+test.each(suddenDeaths)('the loss window of %s begins at a recorded snapshot', (name) => {
+  const fault = indexedFault({ name, injectedUs: 20e6 });
+  const saved = {
+    kind: 'durability',
+    atUs: 19e6,
+    faultId: fault.id,
+    uid: victim.uid,
+    savedUs: 14e6,
+  };
+  const fromUs = (events) =>
+    lossWindow(runIndexOf(events), fault, { target: victim, moments: { stoppedUs: 20e6 } }).fromUs;
+  expect([fromUs([saved]), fromUs([])]).toEqual([14e6, 19e6]);
 });
