@@ -134,7 +134,12 @@ export interface PasswordFacts {
 
 export type StartFacts =
   /** The container's command is the server. `command` is null when it may hold a secret. */
-  | { readonly form: 'arguments'; readonly command: readonly string[] | null }
+  | {
+      readonly form: 'arguments';
+      /** The command with all arguments, for a shell; null if a word may be a secret. */
+      readonly line?: string | null;
+      readonly command: readonly string[] | null;
+    }
   | {
       readonly form: 'script';
       /** `start.sh of ConfigMap redis` */

@@ -141,7 +141,7 @@ export const askSentinelsAtStart = remedy(
   { id: 'ask-sentinels', title: 'Ask the Sentinels for the master before the server starts' },
   shell(
     '# in place of the command that starts the server; with a password, set REDISCLI_AUTH in env',
-    'set -- redis-server /conf/redis.conf',
+    'set -- redis-server /conf/redis.conf # that command, with all its arguments',
     ...askLines({
       hosts: 'sentinel-0.sentinel sentinel-1.sentinel sentinel-2.sentinel',
       masterName: 'mymaster',

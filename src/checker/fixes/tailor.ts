@@ -91,17 +91,19 @@ function ownNames(setup: OwnSetup): readonly Replacement[] {
     ['6379', data && String(data.port)],
     ...ordinals.map((at): Replacement => [`redis-${at}.redis`, host(data, at)]),
     ...ordinals.map((at): Replacement => [`sentinel-${at}.sentinel`, host(sentinel, at)]),
-    // The examples use "$@" for flags, and in a wrapper it is the whole command.
-    [
-      'redis-server /conf/redis.conf',
-      data?.start?.form === 'script' && !data.start.line?.includes('$@') && data.start.line,
-    ],
+    ['redis-server /conf/redis.conf', data && ownStart(data)],
     ['/conf/redis.conf', data?.configPath],
     ['/data/nodes.conf', data?.nodesConf?.path],
     ['statefulset redis', data && `${data.workload.kind.toLowerCase()} ${data.workload.name}`],
     ['service redis', data?.service && `service ${data.service}`],
     ['pod/redis-1', data && `pod/${data.workload.name}-1`],
   ];
+}
+
+function ownStart({ start, configPath }: ServerFacts): string | null {
+  // The examples use "$@" for flags, and in a wrapper it is the whole command.
+  if (start?.line && !start.line.includes('$@')) return start.line;
+  return configPath && `redis-server ${configPath}`;
 }
 
 /** Later replacements skip the text that an earlier replacement matched. */

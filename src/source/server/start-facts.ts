@@ -67,6 +67,15 @@ export function childOfShell({ launch, start, container, workload }: Server): St
   return inline.some(({ text }) => /(^|\s)exec\s/.test(text)) ? null : last;
 }
 
+/** A container's argument for a script, in which `$(NAME)` would run a command. */
+function asShellWord(word: string): string {
+  if (/^[\w./:=-]+$/.test(word)) return word;
+  const escaped = word.replaceAll(/\$\((\w+)\)|["$`\\]/g, (match, name?: string) =>
+    name ? `\${${name}}` : `\\${match}`,
+  );
+  return `"${escaped}"`;
+}
+
 export function startFacts(server: Server): StartFacts | null {
   const { launch, container } = server;
   if (launch === null) return null;
@@ -76,7 +85,12 @@ export function startFacts(server: Server): StartFacts | null {
     const addsProgram = launch.wordOrigins[0] === container.origin;
     const command =
       given.length > 0 ? given : ['docker-entrypoint.sh', ...(addsProgram ? [launch.program] : [])];
-    return { form: 'arguments', command: isQuotable(command) ? command : null };
+    const words = [...command, ...asList(container.spec.args).map(String)];
+    return {
+      form: 'arguments',
+      command: isQuotable(command) ? command : null,
+      line: isQuotable(words) ? words.map(asShellWord).join(' ') : null,
+    };
   }
   const line = launch.text
     .replaceAll(/\s*\\\n\s*/g, ' ')

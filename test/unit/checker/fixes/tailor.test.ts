@@ -235,3 +235,20 @@ test.each([
     expect(JSON.stringify([facts, await lintWithFixes({ objects }, {})])).not.toContain('hunter2');
   }
 });
+
+test.each([
+  [{}, 'redis-server /etc/cache/cache.conf'],
+  [
+    { args: ['--save', '', '--requirepass', '$(WORD)'] },
+    `redis-server /etc/cache/cache.conf --save "" --requirepass "\${WORD}"`,
+  ],
+  [
+    { command: undefined, args: ['--port', '7000'] },
+    'docker-entrypoint.sh redis-server --port 7000',
+  ],
+  [{ args: ['--requirepass', 'hunter2'] }, 'redis-server /etc/cache/cache.conf'],
+])('the example of a start script starts a container with %j by %s', (container, line) => {
+  const init = { name: 'ask', image: 'redis:8.0', command: ['sh', '-c', 'redis-cli -h a role'] };
+  const parts = { ...watched(3), container, pod: { initContainers: [init] } };
+  expect(textIn(parts, remedies.askSentinelsAtStart)).toContain(`\nset -- ${line} #`);
+});
