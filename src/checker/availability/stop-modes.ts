@@ -37,7 +37,7 @@ export function isGraceful({ name }: Pick<FaultRecord, 'name'>): boolean {
   return ends === 'exit' && losses === 'none' && !harmless;
 }
 
-function isAbrupt(name: FaultRecord['name']): boolean {
+export function isAbrupt(name: FaultRecord['name']): boolean {
   const { losses } = traitsOf({ name });
   return losses === 'sudden-death' || losses === 'power' || losses === 'unsynced';
 }

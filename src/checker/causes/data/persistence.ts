@@ -5,9 +5,11 @@ import { restartedContainer } from '../../../model/kube/pod.ts';
 import * as remedies from '../../../remedy/remedies.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
+import { isAbrupt } from '../../availability/stop-modes.ts';
 import { hasTakenOver } from '../../availability/timeline.ts';
 import { durabilityOf } from '../../data/durability.ts';
 import { type Advice, atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
+import { persist } from '../../fixes/shared-advice.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import { wasStopped } from '../../structure/pod-trouble.ts';
 
@@ -17,6 +19,8 @@ export interface Persistence {
   /** A claim is known to hold the data directory. */
   readonly hasClaim: boolean;
   readonly lostPower: boolean;
+  /** The servers could not save at their end, and the run had asked for no snapshot. */
+  readonly diedUnsaved: boolean;
   /** The fault deleted the claim, and with it any file that a setting could have written. */
   readonly lostClaim: boolean;
 }
@@ -38,6 +42,11 @@ export function persistenceOf(run: RunIndex, account: FaultAccount): Persistence
     appendOnly: allHave('yes') ? true : allHave('no') ? false : null,
     hasClaim: profiles.every(({ container }) => container?.dataClaim != null),
     lostPower: traitsOf(account.fault.name).ends === 'power',
+    diedUnsaved:
+      isAbrupt(account.fault.name) &&
+      !masterVictims(account).some(
+        ({ target }) => durabilityOf(run, account.fault.id, target)?.save,
+      ),
     lostClaim: traitsOf(account.fault.name).takesClaim === true,
   };
 }
@@ -127,6 +136,12 @@ const appendOnlyOnClaim: Advice = {
   inVictim: true,
 };
 
+const appendOnlyAndClaim: Advice = {
+  ...persist,
+  summary:
+    'Turn on appendonly, because a killed server cannot save, and keep its file on a volume that outlives the pod',
+};
+
 const keepAppendOnlyFile: Advice = {
   summary:
     'Mount a volume that outlives the pod at the data directory (dir), and keep its files at the start; appendonly is on already',
@@ -167,7 +182,8 @@ export function missingPersistence({
 }): Advice | null {
   if (persistence?.lostClaim) return copyElsewhere;
   if (persistence === null || persistence.appendOnly === null) return null;
-  const { appendOnly, hasClaim, lostPower } = persistence;
+  const { appendOnly, hasClaim, lostPower, diedUnsaved } = persistence;
+  if (!appendOnly && wiped && diedUnsaved) return hasClaim ? appendOnlyOnClaim : appendOnlyAndClaim;
   // A server that came back with part of its data has a volume, and loads its files.
   if (!appendOnly) return wiped ? null : appendOnlyOnClaim;
   if (!wiped && lostPower) return syncEveryWrite;

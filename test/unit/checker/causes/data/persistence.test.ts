@@ -4,6 +4,7 @@ import type { CauseContext } from '../../../../../src/checker/causes/context.ts'
 import {
   missingPersistence,
   type Persistence,
+  persistenceOf,
   racedLastSave,
   restartedFromDisk,
 } from '../../../../../src/checker/causes/data/persistence.ts';
@@ -153,4 +154,16 @@ test('a loss that took the claim gets no advice to turn on appendonly', () => {
   expect(advice(false).remedy.id).toBe('append-only');
   expect(advice(true).remedy).toBeUndefined();
   expect(advice(true).summary).toContain('a copy outside this volume');
+});
+
+test.each([
+  ['process-kill', 'disk', /^Turn on appendonly(?!.*volume)/],
+  ['node-stop', 'disk', /^Turn on appendonly(?!.*volume)/],
+  ['container-restart', null, /^Turn on appendonly.*cannot save.*volume/],
+  ['master-delete', 'disk', /save when it stops/],
+])('a master that is empty after %s, with the claim %s, gets %s', (name, dataClaim, advice) => {
+  const account = { fault: indexedFault({ name }), victims: [{ target: victim }] };
+  const persistence = persistenceOf(replaced({ dataClaim }), account);
+  const { fix } = explained(failed('counter-continuity', lost), { wiped: true, persistence });
+  expect(fix.summary).toMatch(advice);
 });
