@@ -44,7 +44,7 @@ export function lossWarning(
     ...(mayPersist(server) ? [] : ['set appendonly yes']),
     ...(hasVolume ? [] : [`mount a claim at ${dataFolderOf(server) ?? 'its data directory'}`]),
   ];
-  return `the run will fail for lost data, because ${objectName(server.workload)} has no replica and ${lack}. If its data matters, ${remedies.join(' and ')}. If it is a cache, pass --loss any or set assert.loss to any in the plan`;
+  return `the run will fail for lost data, because ${objectName(server.workload)} has no replica and ${lack}. If its data matters, ${remedies.join(' and ')}. If it is a cache, set assert.loss to any in the plan`;
 }
 
 /** The only server; null if there may be another, also in an image that is not recognised. */

@@ -46,7 +46,9 @@ test.each([
 });
 
 test('only a single server that saves without a claim is told that it will fail', () => {
-  expect(judged([]).warning).toMatch(/will fail.*claim at \/data.*--loss any/);
+  expect(judged([]).warning).toMatch(
+    /will fail.*claim at \/data.*a cache, set assert.loss to any in the plan$/,
+  );
   expect(judged([], 1, { persistentVolumeClaim: { claimName: 'kv' } }).warning).toBeNull();
   expect(judged([], 3).warning).toBeNull();
   expect(judged(off).warning).toBeNull();
