@@ -350,7 +350,11 @@ function answersAgain(
   ];
   const since = { beginUs: stoppedUs, endUs: fault.endUs };
   const again = during(ofKind(run.events, 'view'), since).find(
-    ({ atUs, view }) => atUs > stoppedUs && names.includes(view.pod) && view.status === 'ok',
+    ({ atUs, view }) =>
+      atUs > stoppedUs &&
+      names.includes(view.pod) &&
+      view.kind !== 'sentinel' &&
+      view.status === 'ok',
   );
   return again?.atUs ?? null;
 }

@@ -179,6 +179,11 @@ describe('a natural delete', () => {
     expect(judged({}, stopped, [back(100_000)])?.observed).toContain('away for 1m20s');
     expect(judged({}, stopped, [back(100_001)])?.observed).not.toContain('away');
   });
+  test("an answer of the Sentinel in the victim's pod is no return", () => {
+    const early = back(20_015);
+    const sentinel = { ...early, view: { ...early.view, kind: 'sentinel' } };
+    expect(judged({}, stopped, [sentinel, back(28_000)])?.observed).toContain('away for 8.0s');
+  });
   test('does not say that the master came back if no master serves the shard afterwards', () => {
     expect(judged({}, {}, [back(24_500)])?.observed).toBe('nothing was promoted');
   });
