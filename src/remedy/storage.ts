@@ -146,13 +146,11 @@ export const appendOnly = remedy(
   { id: 'append-only', title: appendOnlyTitle },
   redisConf('appendonly yes'),
   ({ server, servers }) => {
-    // A replica that nothing promotes needs its master's settings, but no claim: it syncs again.
+    // A replica that nothing promotes gets its data from the master again, so it needs no new claim.
     const staysReplica =
       server.settings.replicaof?.value && servers.every(({ kind }) => kind === 'data');
-    const [claim, file] = [
-      staysReplica ? nothingToChange : claimFor(server),
-      turnOnAppendOnly(server),
-    ];
+    if (staysReplica && !server.data?.isPersistent) return nothingToChange;
+    const [claim, file] = [claimFor(server), turnOnAppendOnly(server)];
     const doubt = 'Is the data meant to be kept? The start may remove its files';
     return {
       ...(claim?.goals ? withAppendOnly(claim, file) : file),

@@ -69,18 +69,15 @@ describe('the cure', () => {
     ]);
   });
 
-  test.each(['claim', 'emptyDir'])(
-    'turns on appendonly for a replica on %s too',
-    async (volume) => {
-      const replica = server({ volume, config: ['replicaof MASTER 6379'] })
-        .replaceAll('kv', 'copy')
-        .replace('MASTER', 'kv');
-      const files = { 'a.yaml': server({ volume: 'claim' }), 'b.yaml': replica };
-      const { applied } = await patchedRepository(files, failedFor('restarted-from-older-files'));
-      const patched = expect.stringContaining('appendonly');
-      expect(await applied()).toMatchObject({ 'a.yaml': patched, 'b.yaml': patched });
-    },
-  );
+  test('turns on appendonly for a replica with a claim too', async () => {
+    const replica = server({ volume: 'claim', config: ['replicaof MASTER 6379'] })
+      .replaceAll('kv', 'copy')
+      .replace('MASTER', 'kv');
+    const files = { 'a.yaml': server({ volume: 'claim' }), 'b.yaml': replica };
+    const { applied } = await patchedRepository(files, failedFor('restarted-from-older-files'));
+    const patched = expect.stringContaining('appendonly');
+    expect(await applied()).toMatchObject({ 'a.yaml': patched, 'b.yaml': patched });
+  });
 
   test('keeps every field of the fix.json of 1.2.0, with its type', async () => {
     expect(await fixed(text)).toEqual(shapeOf(JSON.parse(fixture('107f281d.json'))));
