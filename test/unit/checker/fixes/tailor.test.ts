@@ -248,7 +248,12 @@ test.each([
   ],
   [{ args: ['--requirepass', 'hunter2'] }, 'redis-server /etc/cache/cache.conf'],
 ])('the example of a start script starts a container with %j by %s', (container, line) => {
-  const init = { name: 'ask', image: 'redis:8.0', command: ['sh', '-c', 'redis-cli -h a role'] };
+  const init = {
+    name: 'ask',
+    image: 'redis:8.0',
+    command: ['sh', '-c', 'redis-cli -h a role >/run/cache/role'],
+    volumeMounts: [{ name: 'run', mountPath: '/run/cache' }],
+  };
   const parts = { ...watched(3), container, pod: { initContainers: [init] } };
   expect(textIn(parts, remedies.askSentinelsAtStart)).toContain(`\nset -- ${line} #`);
 });
