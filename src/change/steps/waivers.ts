@@ -36,6 +36,7 @@ export const predictedCauses: Readonly<Record<string, readonly CauseId[]>> = {
   'policy-blocks-client': ['workload-broken-by-upgrade', 'workload-not-ready'],
   'password-changed-on-one-side': ['app-login-refused', 'workload-refused'],
   'takeover-overlaps': [],
+  'data-safeguard-removed': [],
   'claim-missing': [],
   'limit-below-maxmemory': [],
   'claim-takeover-unchecked': [],

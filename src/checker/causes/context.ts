@@ -63,7 +63,8 @@ export interface CauseContext extends FixContext {
   readonly events?: readonly RunEvent[];
   /** When more servers than expected reported the master role. */
   readonly twoMasters: readonly Span[];
-  readonly masterReturn?: FaultRecord['return'];
+  /** For each killed master that was then one of two: from its return until only one was left. */
+  readonly returns?: readonly (Span & NonNullable<FaultRecord['return']>)[];
   /** From each promotion that happened while the old master still ran, to that master's exit. */
   readonly handovers: readonly Span[];
   /** When each master that a fault hit had stopped or been replaced, µs since run start. */
@@ -165,10 +166,9 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     ),
     world: fault?.after ?? run.faults[0]?.before ?? worldAt(run.events, run.endUs),
     ...(first && { before: first.before, events: during(run.events, first) }),
-    twoMasters: parts.filter(({ violations }) =>
-      violations.some(({ violation }) => violation.kind === 'too-many-masters'),
-    ),
-    masterReturn: own[0]?.record.return,
+    twoMasters: withTwoMasters(parts),
+    // A check of the whole run may show the loss of any fault.
+    returns: (finding.faultId && account ? [account] : perFault).flatMap(returnsOf),
     handovers: all
       .filter(({ moments }) => isHandedOver(moments))
       .map(({ moments }) => ({ fromUs: moments.promotedUs ?? 0, toUs: moments.stoppedUs ?? 0 })),
@@ -287,4 +287,21 @@ export function foreignAddresses(world: WorldState): readonly string[] {
     .flatMap(({ server }) => server?.nodes ?? [])
     .filter(({ flags, ip }) => flags.includes('myself') && ip !== '' && !podIps.has(ip))
     .map(({ ip }) => ip);
+}
+
+function withTwoMasters(parts: FaultAccount['recovery']['parts']): readonly Span[] {
+  return parts.filter(({ violations }) =>
+    violations.some(({ violation }) => violation.kind === 'too-many-masters'),
+  );
+}
+
+function returnsOf({
+  fault,
+  victims,
+  recovery,
+}: FaultAccount): NonNullable<CauseContext['returns']> {
+  const returned = victims[0]?.record.return;
+  if (!returned) return [];
+  const fromUs = fault.beginUs + returned.afterMs * 1000;
+  return withTwoMasters(recovery.parts).map(({ toUs }) => ({ ...returned, fromUs, toUs }));
 }

@@ -72,11 +72,9 @@ export const returnedDuringElection = {
   explanation:
     'The killed master returned during the election and took writes, but the Sentinels still promoted a replica. There were two masters until the old one was demoted and discarded those writes, which no append-only file prevents',
   matches(_, context) {
-    const { fault, masterReturn, twoMasters, topologyVariant, wiped } = context;
-    if (topologyVariant !== 'withSentinels' || wiped || !fault) return false;
-    if (masterReturn?.when !== 'during-election' || !masterReturn.asMaster) return false;
-    const fromUs = fault.beginUs + masterReturn.afterMs * 1000;
-    const spans = twoMasters.map(({ toUs }) => ({ fromUs, toUs }));
+    const { returns = [], topologyVariant, wiped } = context;
+    if (topologyVariant !== 'withSentinels' || wiped) return false;
+    const spans = returns.filter(({ when, asMaster }) => when === 'during-election' && asMaster);
     return acknowledgedWithin(relatedSymptoms(context), spans);
   },
   fix: {

@@ -158,7 +158,7 @@ test.each([
     const lost = failed('counter-continuity', { kind: 'lost', atUs: lostAt * 1e6 });
     const cause = causeOf(lost, {
       fault: indexedFault({ name: 'process-kill' }),
-      masterReturn: { when, asMaster, afterMs: 1800, isRaceOpen: true },
+      returns: [{ when, asMaster, fromUs: 11.8e6, toUs: 25e6 }],
       twoMasters: [{ fromUs: 14e6, toUs: 25e6 }],
       findings: [lost],
       topologyVariant: 'withSentinels',
