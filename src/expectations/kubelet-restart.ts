@@ -1,7 +1,7 @@
 import type { Prediction } from '../model/fault.ts';
 
 /** From a container's first exit to its next start (docs/reference/measurements.md). */
-export const kubeletRestart = { shortestMs: 500, longestMs: 1800 } as const;
+export const kubeletRestart = { shortestMs: 260, longestMs: 1220 } as const;
 
 /** Allows for a busier node, and for the server's own start. */
 const margin = 2;

@@ -4,7 +4,10 @@ import { evaluate } from '../../../../src/checker/evaluate.ts';
 
 /** A recorded run with readings, each of which may have a refusal of its last server or of another pod. */
 function judged(name, ...readings) {
-  const evidence = recordedEvidence(name);
+  return judgedWith(recordedEvidence(name), readings);
+}
+
+function judgedWith(evidence, readings) {
   const { pod } = evidence.events.findLast((one) => one.kind === 'pod' && one.part === 'redis');
   const server = { name: pod.name, uid: pod.uid, workload: 'redis', runs: false };
   const events = readings.map(({ gaps = [], of }) => ({
@@ -52,4 +55,19 @@ test('the result keeps what a stopped node forgot, and a gap is never confined',
   expect(open.confinement).toEqual({ confined: false, gaps: ['a gap'], refused: [] });
   expect(open.warnings.map(({ id }) => id)).toContain('not-confined');
   expect(judged('control-single').confinement).toBeUndefined();
+});
+
+test.each([
+  ['of that server', [{ of: {} }], 'inconclusive'],
+  ['of another pod', [{ of: other }], 'fail'],
+  ['in spite of which the server ran before', [{ of: { runs: true } }, { of: {} }], 'fail'],
+])('a container that crashes after a fault, with a refusal %s', (_, readings, verdict) => {
+  // Without its log, nothing shows why the container crashes.
+  const evidence = recordedEvidence('sentinel-appends-config');
+  const text = JSON.stringify(evidence.events).replaceAll(
+    /FATAL CONFIG FILE ERROR|Duplicate master name/g,
+    '',
+  );
+  const { findings } = judgedWith({ ...evidence, events: JSON.parse(text) }, readings);
+  expect(findings.find(({ id }) => id === 'topology-converged').verdict).toBe(verdict);
 });
