@@ -100,6 +100,7 @@ export type ChangeResult = {
             readonly workload: string;
             readonly container: string;
           }>;
+          readonly otherwise?: string | undefined;
         };
       };
       /** The command that would show the effect in a running set-up. */
@@ -140,7 +141,7 @@ export type ChangeResult = {
       readonly kind: "routed-to-non-master" | "wrote-to-old-master";
       readonly stays: boolean;
     } | {
-      readonly kind: "backup-failed" | "backup-too-rare" | "backup-unfinished" | "restore-failed";
+      readonly kind: "backup-failed" | "backup-too-rare" | "backup-unfinished" | "restart-not-survived" | "restore-failed" | "reverted-to-backup";
     } | {
       readonly kind: "below-quorum";
       readonly sentinel: string;
@@ -675,11 +676,12 @@ export type ChangeResult = {
           readonly workload: string;
           readonly container: string;
         }>;
+        readonly otherwise?: string | undefined;
       };
     };
     readonly note?: string | undefined;
     readonly adjustments?: ReadonlyArray<{
-      readonly step: "claims" | "earlier-damage" | "expected-failure" | "host-stall" | "missing-evidence" | "repeat" | "snapshot-changes";
+      readonly step: "claims" | "earlier-damage" | "expected-failure" | "host-stall" | "missing-evidence" | "refused-connection" | "repeat" | "snapshot-changes";
       readonly from: "excused" | "fail" | "inconclusive" | "pass" | "superseded";
       readonly to: "excused" | "fail" | "inconclusive" | "pass" | "superseded";
     }> | undefined;
@@ -788,11 +790,12 @@ export type CheckResult = {
         readonly workload: string;
         readonly container: string;
       }>;
+      readonly otherwise?: string | undefined;
     };
   };
   readonly note?: string | undefined;
   readonly adjustments?: ReadonlyArray<{
-    readonly step: "claims" | "earlier-damage" | "expected-failure" | "host-stall" | "missing-evidence" | "repeat" | "snapshot-changes";
+    readonly step: "claims" | "earlier-damage" | "expected-failure" | "host-stall" | "missing-evidence" | "refused-connection" | "repeat" | "snapshot-changes";
     readonly from: "excused" | "fail" | "inconclusive" | "pass" | "superseded";
     readonly to: "excused" | "fail" | "inconclusive" | "pass" | "superseded";
   }> | undefined;
@@ -1055,6 +1058,7 @@ export type FixResult = {
           readonly workload: string;
           readonly container: string;
         }>;
+        readonly otherwise?: string | undefined;
       };
     };
     readonly source: "cause" | "lint" | "warning";
@@ -1131,6 +1135,7 @@ export type LintFinding = {
         readonly workload: string;
         readonly container: string;
       }>;
+      readonly otherwise?: string | undefined;
     };
   };
   /** The command that would show the effect in a running set-up. */
@@ -1338,6 +1343,13 @@ export type Report = {
     readonly mode: "drifted" | "promoted" | "restarted" | "unrecovered" | "wiped";
     readonly joint?: boolean | undefined;
     readonly handover?: boolean | undefined;
+    readonly return?: undefined | {
+      readonly when: "after-election" | "before-election" | "during-election";
+      readonly planned?: "after-election" | "before-election" | "during-election" | undefined;
+      readonly afterMs: number;
+      readonly asMaster: boolean;
+      readonly isRaceOpen: boolean;
+    };
     readonly missed?: boolean | undefined;
     readonly removed?: boolean | undefined;
     readonly timeline: {
@@ -1564,6 +1576,7 @@ export type Report = {
       readonly nodeImage: null | string;
       readonly kindVersion: null | string;
       readonly reuseCluster?: string | undefined;
+      readonly confine?: boolean | undefined;
       readonly kubeconfig: null | string;
       readonly context: null | string;
       readonly allowContext: null | string;
@@ -1596,6 +1609,7 @@ export type Report = {
       readonly runHelmfile?: boolean | undefined;
       readonly helmfileEnvironment?: string | undefined;
       readonly onlyRedis?: boolean | undefined;
+      readonly dropFields?: ReadonlyArray<string> | undefined;
       readonly include?: ReadonlyArray<string> | undefined;
       readonly images: ReadonlyArray<{
         readonly from: string;
@@ -1675,6 +1689,9 @@ export type Report = {
           readonly condition: string;
         }> | undefined;
       }> | undefined;
+      readonly drill?: undefined | {
+        readonly held: ReadonlyArray<string>;
+      };
     };
     readonly faults: {
       readonly name: FaultName;
@@ -1743,6 +1760,7 @@ export type Report = {
         readonly graceSeconds: null | number;
         readonly strength?: string | undefined;
         readonly durationMs?: number | undefined;
+        readonly return?: "after-election" | "before-election" | "during-election" | undefined;
         readonly pauseMs: number;
         readonly mustFail: ReadonlyArray<CheckId>;
         readonly overlap?: boolean | undefined;
@@ -1821,6 +1839,7 @@ export type Report = {
       readonly restore?: string | undefined;
       readonly named?: boolean | undefined;
       readonly attempts?: number | undefined;
+      readonly crash?: boolean | undefined;
       readonly keepGoing?: boolean | undefined;
     };
     readonly load: {
@@ -2008,6 +2027,7 @@ export type Report = {
     readonly service: null | string;
     readonly isPlain: boolean;
     readonly isLoginAssumed: boolean;
+    readonly needsClusterClient?: boolean | undefined;
     readonly before: "broken" | "reads" | "unknown" | "writes";
     readonly after: "broken" | "reads" | "unknown" | "writes" | null;
     readonly detail: string;
@@ -2211,6 +2231,15 @@ export type Report = {
     };
   };
   readonly untested?: ReadonlyArray<string> | undefined;
+  readonly confinement?: undefined | {
+    readonly confined: boolean;
+    readonly gaps: ReadonlyArray<string>;
+    readonly refused: ReadonlyArray<{
+      readonly address: string;
+      readonly pods: ReadonlyArray<string>;
+    }>;
+  };
+  readonly outsideMasters?: ReadonlyArray<string> | undefined;
   readonly leftOut?: string | undefined;
   readonly leftovers?: ReadonlyArray<string> | undefined;
   readonly notApplicable?: ReadonlyArray<CheckId> | undefined;
@@ -2325,6 +2354,7 @@ export type Warning = {
         readonly workload: string;
         readonly container: string;
       }>;
+      readonly otherwise?: string | undefined;
     };
   };
 };
