@@ -64,10 +64,9 @@ test.each([
 ])('a container that crashes after a fault, with a refusal %s', (_, readings, verdict) => {
   // Without its log, nothing shows why the container crashes.
   const evidence = recordedEvidence('sentinel-appends-config');
-  const text = JSON.stringify(evidence.events).replaceAll(
-    /FATAL CONFIG FILE ERROR|Duplicate master name/g,
-    '',
+  const events = evidence.events.map((one) =>
+    one.kind === 'log-excerpt' ? { ...one, lines: [] } : one,
   );
-  const { findings } = judgedWith({ ...evidence, events: JSON.parse(text) }, readings);
+  const { findings } = judgedWith({ ...evidence, events }, readings);
   expect(findings.find(({ id }) => id === 'topology-converged').verdict).toBe(verdict);
 });
