@@ -434,7 +434,7 @@ test.concurrent('a zone of two workers: the tool paired across zones, so a repli
 
 test.concurrent.each([
   ['1', 64, 'needs a worker node to lose, and there is only one node'],
-  ['2', 3, 'carries 3 of 3 masters, which no cluster survives'],
+  ['2', 64, 'would take every server, because --nodes 2 has only one worker'],
 ])('a node-stop among %s nodes is refused', async (nodes, exitCode, message) => {
   using workspace = openWorkspace();
   const flags = ['--provider', 'embedded', '--fault', 'node-stop', '--nodes', nodes];
