@@ -134,6 +134,7 @@ export interface LiveOptions extends AbortOptions {
   readonly auth?: string | undefined;
   readonly authUser?: string | undefined;
   readonly sentinelAuth?: string | undefined;
+  readonly stateOnly?: boolean | undefined;
 }
 
 /**
@@ -143,7 +144,11 @@ export interface LiveOptions extends AbortOptions {
 export async function lintLive(options: LiveOptions = {}): Promise<LiveResult> {
   return abortable(checked(options), async (signal) => {
     if ('plan' in options) throw new UsageError('option plan: lintLive reads only the cluster');
-    return (await import('./lint/live/lint-live.ts')).lintLive(flagsOf(options), signal);
+    const { stateOnly = false, ...others } = options;
+    if (typeof stateOnly !== 'boolean')
+      throw new UsageError('option stateOnly: expected a boolean');
+    const live = await import('./lint/live/lint-live.ts');
+    return live.lintLive(flagsOf(others), signal, { stateOnly });
   });
 }
 

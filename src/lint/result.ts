@@ -37,6 +37,8 @@ export interface LintResult {
   readonly suppressed: readonly LintFinding[];
   /** What `--only-redis` left out, unsupported servers and hidden variables; one line each. */
   readonly notes?: readonly string[];
+  /** With `--state-only`: how many findings on the design were left out. */
+  readonly adviceCount?: number;
   /** The plan's `setup.assumes`. */
   readonly assumes?: readonly string[];
   /** No source was named, so the default shipped manifests were read. */

@@ -28,6 +28,7 @@ export function totalLines({
   notes = [],
   assumes,
   isDefaultSource,
+  adviceCount,
 }: LintResult): string[] {
   const errors = findings.filter(({ severity }) => severity === 'error').length;
   const counts = [
@@ -35,8 +36,13 @@ export function totalLines({
     plural(findings.length - errors, 'warning'),
   ].join(' and ');
   const ignored = suppressed.length > 0 ? `, ${suppressed.length} suppressed` : '';
+  const noted = notes.map((note) => `note: ${note}`);
+  if (adviceCount !== undefined) {
+    const advice = `; leave out --state-only for ${plural(adviceCount, 'finding')} on the design`;
+    return [...noted, `${counts} on the present state${ignored}${adviceCount > 0 ? advice : ''}`];
+  }
   return [
-    ...notes.map((note) => `note: ${note}`),
+    ...noted,
     ...servers
       .filter(({ settingsHidden }) => settingsHidden)
       .map(

@@ -32,7 +32,11 @@ const rehearsal = 'redis-k8s-chaos run PLAN.yaml';
 
 type Command = (name: 'lint' | 'init', namespace: string, selector?: string | null) => string;
 
-export async function judgeCluster(cluster: LiveCluster, named: LiveRequest): Promise<LiveResult> {
+export async function judgeCluster(
+  cluster: LiveCluster,
+  named: LiveRequest,
+  stateOnly = false,
+): Promise<LiveResult> {
   const { context } = cluster;
   const login = {
     auth: sourceText(named.auth),
@@ -57,7 +61,7 @@ export async function judgeCluster(cluster: LiveCluster, named: LiveRequest): Pr
     namespaceFinding(namespace, `it could not be read: ${reason}`, command),
   );
   const notes = [...cluster.notes, ...parts.flatMap((part) => part.notes ?? [])];
-  return {
+  const result = {
     context,
     redises: parts.flatMap(({ redises }) => redises),
     servers: parts.flatMap(({ servers }) => servers),
@@ -65,6 +69,15 @@ export async function judgeCluster(cluster: LiveCluster, named: LiveRequest): Pr
     suppressed: parts.flatMap(({ suppressed }) => suppressed),
     ...(notes.length > 0 && { notes }),
   };
+  if (!stateOnly) return result;
+  const findings = result.findings.filter(isOfState);
+  const adviceCount = result.findings.length - findings.length;
+  return { ...result, findings, suppressed: result.suppressed.filter(isOfState), adviceCount };
+}
+
+/** Whether a finding is about the present state, and no advice on the design. */
+export function isOfState({ id }: LintFinding): boolean {
+  return liveRules.some((rule) => rule.id === id);
 }
 
 function sourceText(source: LiveRequest['auth']): string | null {

@@ -21,6 +21,7 @@ const liveFields: readonly string[] = [
 export async function lintLive(
   { values, origins }: PlanSource,
   signal: AbortSignal,
+  { stateOnly = false }: { readonly stateOnly?: boolean | undefined } = {},
 ): Promise<LiveResult> {
   const { kubeconfig = null, context = null, namespace = null, selector = null } = values;
   for (const [id, origin] of Object.entries(origins)) {
@@ -38,7 +39,7 @@ export async function lintLive(
   }
   const request = { kubeconfig, context, namespace, selector, auth, authUser, sentinelAuth };
   const cluster = await readCluster(request, signal);
-  if (cluster.namespaces.length > 0) return judgeCluster(cluster, request);
+  if (cluster.namespaces.length > 0) return judgeCluster(cluster, request, stateOnly);
   const where = namespace === null ? '' : `namespace ${namespace} of `;
   const matching = selector === null ? '' : ` whose pods match ${selector}`;
   const reasons = [...cluster.unread.map(({ reason }) => reason), ...cluster.notes];
