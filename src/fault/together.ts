@@ -1,5 +1,6 @@
 import type { FaultTarget } from '../model/fault.ts';
 import type { FaultStep } from '../model/fault-step.ts';
+import { majorityOf } from '../model/server-facts.ts';
 import { quantity } from '../model/text/quantity.ts';
 import { livePods, podUidOf, type WorldState } from '../topology/state.ts';
 import type { Timing, Topology } from '../topology/topology.ts';
@@ -56,7 +57,7 @@ export function isJoint(steps: readonly FaultStep[], world: WorldState, timing: 
       (areBeside || step.target?.kind === 'sentinel')
     );
   });
-  return hits.length > 1 && hits.length * 2 >= sentinels.length;
+  return hits.length > 1 && sentinels.length - hits.length < majorityOf(sentinels.length);
 }
 
 /**
@@ -92,7 +93,11 @@ export function overlapRefusal(
   }
   const sentinels = [...world.sentinels.values()];
   const voting = sentinels.filter(({ uid, status }) => status === 'ok' && !gone.has(podUidOf(uid)));
-  if (!joining.fault.joint && sentinels.length > 0 && voting.length * 2 <= sentinels.length) {
+  if (
+    !joining.fault.joint &&
+    sentinels.length > 0 &&
+    voting.length < majorityOf(sentinels.length)
+  ) {
     return `of ${quantity(sentinels.length, 'Sentinel')} only ${voting.length} would be sure to vote, no majority`;
   }
   const missing = down.filter((one) => !isReplaced(topology, world, one, down));

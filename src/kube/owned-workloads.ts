@@ -83,6 +83,26 @@ export function isAtRest({ object, pods }: OwnedWorkload): boolean {
   );
 }
 
+/** Whether a workload's status shows a rollout that has begun and not ended. */
+export function isRolling({ kind, spec, status }: KubeObject): boolean {
+  const {
+    replicas = 0,
+    updatedReplicas = 0,
+    currentRevision,
+    updateRevision,
+    conditions,
+  } = asMap(status);
+  const hasOldPods = Number(updatedReplicas) < Number(replicas);
+  if (kind === 'Deployment') {
+    return (
+      hasOldPods || asList(conditions).some((one) => asMap(one).reason === 'ReplicaSetUpdated')
+    );
+  }
+  // With OnDelete the current revision never follows.
+  const follows = asMap(asMap(spec).updateStrategy).type !== 'OnDelete';
+  return currentRevision !== updateRevision && (follows || hasOldPods);
+}
+
 /** What decides a workload's pods, by the path of each value. */
 export function podFields({ object, pods }: OwnedWorkload): ReadonlyMap<string, string> {
   if (object !== null) {

@@ -1,7 +1,7 @@
 import type { ClientRule } from './clients.ts';
-import { type LiveRule, liveRules } from './live/rules.ts';
+import { liveRules } from './live/rules.ts';
 import type { LintFinding } from './result.ts';
-import type { LintRule, ReleaseRule } from './rule.ts';
+import type { LintRule, LiveRule, ReleaseRule } from './rule.ts';
 import { accessRules } from './rules/access.ts';
 import { budgetRules } from './rules/budgets.ts';
 import { capacityRules } from './rules/capacity.ts';

@@ -75,6 +75,8 @@ export interface LiveRow {
       }[]
     | null;
   readonly failover: Failover;
+  /** Whether one of its workloads has not yet replaced all pods of an earlier revision. */
+  readonly rolling: boolean;
   /** The command that writes a plan to rehearse a failover on a copy. */
   readonly rehearse: string;
 }

@@ -1,12 +1,13 @@
 import type { GeneralFix } from '../checker/fixes/advice.ts';
 import type { Origin } from '../kube/resolved/origin.ts';
+import type { LiveRedis } from '../live/reading.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Place, Snippet } from '../model/verdict/fix.ts';
 import type { Correction, Remedy } from '../remedy/remedy.ts';
 import type { SplitSource } from '../source/select/left-out.ts';
 import { variableBehind } from '../source/server/likely.ts';
 import type { Server } from '../source/server/server.ts';
-import type { Severity } from './result.ts';
+import type { Failover, Severity } from './result.ts';
 import type { ConditionalSeverity } from './severity.ts';
 import type { Subject } from './subject.ts';
 
@@ -92,4 +93,20 @@ export function isDefault(server: Server, ...names: readonly string[]): boolean 
 export function wordsOf(server: Server, name: string): readonly (string | null)[] {
   const setting = server.setting(name);
   return setting.state === 'set' ? setting.words : [];
+}
+
+/** A rule about the present state of a running Redis. */
+export interface LiveRule extends Pick<LintRule, 'id' | 'description' | 'fix'> {
+  readonly severity: Severity;
+  readonly of: 'live';
+  /** One clause for each thing that is wrong. */
+  check(redis: LiveRedis, failover: Failover, neighbours: Neighbours): readonly string[];
+}
+
+/** What surrounds a Redis in one reading. */
+export interface Neighbours {
+  /** The servers that its namespace declares. */
+  readonly declared: readonly Subject[];
+  /** Every Redis that was read. */
+  readonly all: readonly LiveRedis[];
 }

@@ -36,6 +36,8 @@ export interface LiveRedis {
   readonly owner: Readonly<Partial<Record<'apiVersion' | 'kind' | 'name', string>>> | null;
   readonly servers: readonly LiveServer[];
   readonly world: WorldState;
+  /** The ready addresses of each Service that should lead to the master alone. */
+  readonly masterServices: ReadonlyMap<string, readonly string[]>;
   /** Of all masters together; null when one may be unread. */
   readonly dataBytes: number | null;
   /** The zones of its pods' nodes; empty when unknown. */

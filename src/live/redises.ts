@@ -10,13 +10,17 @@ import type { KubeObject } from '../model/kube/kube-object.ts';
 import { serviceSelects } from '../model/kube/label-selector.ts';
 import { domainOf, layoutOf } from '../model/kube/placement.ts';
 import { isPodOf, type PodState, workloadOf } from '../model/kube/pod.ts';
+import { quantity } from '../model/text/quantity.ts';
 import { podOf } from '../source/parts/redis-service.ts';
-import { linkedServers } from '../source/parts/server-groups.ts';
+import { linkedServers, type ServerGroup } from '../source/parts/server-groups.ts';
 import { selectorOf } from '../source/parts/setup-selector.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import { memoryLimitBytes } from '../source/server/facts.ts';
 import { recognise } from '../topology/catalogue.ts';
-import { advance, emptyWorld, isLasting, type WorldState } from '../topology/state.ts';
+import { lineAddress } from '../topology/cluster/snapshot.ts';
+import { isName } from '../topology/host.ts';
+import { advance, answersIn, emptyWorld, isLasting, type WorldState } from '../topology/state.ts';
+import { masterServicesOf } from './master-services.ts';
 import type { Asked, LiveClient, LiveRedis, LiveServer, Workload } from './reading.ts';
 
 /** A server to ask. */
@@ -34,21 +38,52 @@ export function serversIn(
   const states = pods.map((object) => ({ object, pod: podState(object) }));
   const find =
     (kind: Found['kind'], ports: ReadonlyMap<string, number>) => (workload: KubeObject) =>
-      states
-        .filter(({ pod }) => isPodOf(workload, pod) || workload.metadata.uid === pod.uid)
-        .filter(({ pod }) => isLasting(pod))
-        .flatMap(({ object, pod }) =>
-          containersOf(objects, object).flatMap((one) => {
-            const port = ports.get(`${workload.metadata.name}/${one.name}`);
-            if (port === undefined) return [];
-            const limit = { memoryLimitBytes: memoryLimitBytes(one) || null };
-            return { kind, object, pod, workload, container: one.name, port, ...limit };
-          }),
-        );
+      wantedPods(workload, states).flatMap(({ object, pod }) =>
+        containersOf(objects, object).flatMap((one) => {
+          const port = ports.get(`${workload.metadata.name}/${one.name}`);
+          if (port === undefined) return [];
+          const limit = { memoryLimitBytes: memoryLimitBytes(one) || null };
+          return { kind, object, pod, workload, container: one.name, port, ...limit };
+        }),
+      );
   return [
     ...redis.flatMap(find('data', redisPorts)),
     ...sentinels.flatMap(find('sentinel', sentinelPorts)),
   ];
+}
+
+type ListedPod = Pick<Found, 'object' | 'pod'>;
+
+/**
+ * One entry for each pod that a workload has or wants. A terminating pod serves until its
+ * replacement exists, and a pod that nobody could create is a server that does not run.
+ */
+function wantedPods(workload: KubeObject, all: readonly ListedPod[]): readonly ListedPod[] {
+  const {
+    kind,
+    metadata: { name, uid },
+  } = workload;
+  const own = all.filter(
+    ({ pod }) =>
+      isPodOf(workload, pod) ||
+      uid === pod.uid ||
+      (pod.owner?.kind === kind && pod.owner.name === name),
+  );
+  const lasting = own.filter(({ pod }) => isLasting(pod));
+  const wanted = Number(asMap(workload.spec).replicas ?? 0);
+  const leaving = own
+    .filter(({ pod }) => pod.terminating && pod.phase === 'Running')
+    .map(({ object, pod }) => ({ object, pod: { ...pod, terminating: false } }));
+  const template = podOf(workload);
+  const missing = Array.from({ length: wanted }, (_, at) => `${name}-${at}`)
+    .filter((one) => ![...lasting, ...leaving].some(({ pod }) => pod.name === one))
+    .map((one) => {
+      const metadata = { ...template.metadata, name: one, uid: `${kind} ${one}` };
+      const object = { ...template, apiVersion: 'v1', kind: 'Pod', metadata };
+      const reason = `${kind} ${name} has ${lasting.length} of ${quantity(wanted, 'pod')}`;
+      return { object, pod: { ...podState(object), owner: { kind, name }, reason } };
+    });
+  return [...lasting, ...leaving, ...missing].slice(0, Math.max(wanted, lasting.length));
 }
 
 /** What the whole cluster adds to a namespace. */
@@ -81,7 +116,7 @@ export function redisesOf(
 ): readonly LiveRedis[] {
   const labelled = (ones: readonly KubeObject[]) =>
     ones.map(({ metadata }) => ({ labels: metadata?.labels ?? {} }));
-  return linkedServers(objects, worldOf(all)).map((group) => {
+  return groupsOf(objects, all).map((group) => {
     const uids = new Set(group.map(({ uid }) => uid));
     const servers = all.filter(({ pod }) => uids.has(pod.uid));
     const data = servers.filter(({ kind }) => kind === 'data');
@@ -109,6 +144,7 @@ export function redisesOf(
         ),
         placement: { ...layout, pairedBy: 'set-up' },
       },
+      masterServices: masterServicesOf(objects, data, otherServers),
       dataBytes: isKnown
         ? sum(masters.map(({ state }) => state?.profile.memory.dataBytes ?? 0))
         : null,
@@ -117,6 +153,22 @@ export function redisesOf(
       ].sort(),
       clients: clientsOf(servers, byAddress),
     };
+  });
+}
+
+/** Sets that are each complete as declared stay apart, even after their Sentinels have met. */
+function groupsOf(
+  objects: readonly KubeObject[],
+  all: readonly LiveServer[],
+): readonly ServerGroup[] {
+  const world = worldOf(all);
+  const declared = linkedServers(objects, { ...emptyWorld, pods: world.pods });
+  const isComplete = (part: ServerGroup) =>
+    new Set(all.flatMap(({ pod, kind }) => (part.some(({ uid }) => uid === pod.uid) ? kind : [])))
+      .size > 1;
+  return linkedServers(objects, world).flatMap((group) => {
+    const parts = declared.filter((part) => part.every((pod) => group.includes(pod)));
+    return parts.flat().length === group.length && parts.every(isComplete) ? parts : [group];
   });
 }
 
@@ -129,7 +181,7 @@ function worldOf(servers: readonly LiveServer[]): WorldState {
   }, emptyWorld);
 }
 
-/** Resolves announced addresses without connecting, by a pod's name or a Service of one pod. */
+/** Resolves announced addresses without connecting, by a pod's name, a Service of one pod or a peer's link. */
 function announcements(
   objects: readonly KubeObject[],
   pods: readonly PodState[],
@@ -145,9 +197,16 @@ function announcements(
       .filter((service) => serviceSelects(service, labels))
       .filter((service) => data.filter((pod) => serviceSelects(service, pod.labels)).length === 1)
       .flatMap((one) => [one.metadata.name, ...asList(valueAt(one, ['spec', 'clusterIPs']))]);
+    const reached = answersIn(world)
+      .servers.flatMap((peer) => (peer === server ? [] : peer.nodes))
+      .filter(({ id, linkState }) => id === server.myId && linkState === 'connected')
+      .map(lineAddress);
     return topology.announced.addresses(world, uid).flatMap((announced): AnnouncedEvent[] => {
       const host = announced.slice(0, announced.lastIndexOf(':'));
-      if (![name, ...hosts].some((one) => one === host || one === host.split('.')[0])) return [];
+      const isOwn = [name, ...hosts].some((one) => one === host || one === host.split('.')[0]);
+      // Only the clients can resolve the host name that a cluster gives them.
+      if (!isOwn && !reached.includes(announced) && !(server.clusterEnabled && isName(host)))
+        return [];
       const answeredId = server.myId ?? server.runId;
       return [{ kind: 'announced', pod: name, uid, announced, answeredId, error: null }];
     });

@@ -237,8 +237,13 @@ export function hasSpareReplica(podsOfShard: number): boolean {
   return podsOfShard >= 3;
 }
 
-export function majorityOf(sentinels: number): number {
-  return Math.floor(sentinels / 2) + 1;
+export function majorityOf(voters: number): number {
+  return Math.floor(voters / 2) + 1;
+}
+
+/** An election needs the quorum, and the majority of the Sentinels that are known. */
+export function votesNeeded(sentinels: number, quorum: number): number {
+  return Math.max(majorityOf(sentinels), quorum);
 }
 
 /** A shorter timeout takes a slow reply for a failure; a longer one is not needed. */

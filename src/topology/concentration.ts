@@ -1,5 +1,6 @@
 import { domainOf, type FailureDomain, failureDomains } from '../model/kube/placement.ts';
 import type { PodState } from '../model/kube/pod.ts';
+import { votesNeeded } from '../model/server-facts.ts';
 import { quantity } from '../model/text/quantity.ts';
 import { livePods, podUidOf, type WorldState } from './state.ts';
 import type { Expectation } from './topology.ts';
@@ -74,7 +75,7 @@ function sentinelGroups({ sentinels, pods }: WorldState): Group[] {
   });
   return [...Map.groupBy(watchers, ({ name }) => name)].map(([name, all]) => {
     const quorum = Math.min(...all.map((one) => one.quorum));
-    const votes = Math.max(quorum, Math.floor(all.length / 2) + 1);
+    const votes = votesNeeded(all.length, quorum);
     return {
       of: 'sentinels',
       pods: all.map(({ pod }) => pod),

@@ -1,5 +1,6 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { masteredShard, masteredShards } from '../../model/fault.ts';
+import { majorityOf, votesNeeded } from '../../model/server-facts.ts';
 import type { SentinelMaster } from '../../model/view.ts';
 import { barredMasters, type Candidates } from '../../redis/promotion-bars.ts';
 import { answersIn, podUidOf } from '../../topology/state.ts';
@@ -62,8 +63,7 @@ export function tooFewVotes({ name, targets, before }: FaultState): string | nul
 function easiestElection(views: readonly SentinelMaster[]) {
   const elections = views.map(({ sentinels, quorum }) => {
     const listed = 1 + sentinels.length;
-    const majority = Math.floor(listed / 2) + 1;
-    return { listed, majority, quorum, votes: Math.max(majority, quorum) };
+    return { listed, majority: majorityOf(listed), quorum, votes: votesNeeded(listed, quorum) };
   });
   return elections.sort((a, b) => a.votes - b.votes)[0];
 }
@@ -75,7 +75,7 @@ function easiestElection(views: readonly SentinelMaster[]) {
 export function tooFewMasters({ expectation, targets }: IndexedFault): string | null {
   const lost = targets.filter(({ role, nodeId }) => role === 'master' && nodeId !== null).length;
   const all = expectation.shards.length;
-  const majority = Math.floor(all / 2) + 1;
+  const majority = majorityOf(all);
   if (all < 2 || lost === 0 || all - lost >= majority) return null;
   return `An election needs the votes of ${majority} of the ${all} masters, and ${all - lost} ${all - lost === 1 ? 'was' : 'were'} left${all < 3 ? '; a cluster needs three masters to replace one' : ''}`;
 }

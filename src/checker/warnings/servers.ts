@@ -3,6 +3,7 @@ import type { CommandTimes } from '../../model/event/profile.ts';
 import { quantity } from '../../model/text/quantity.ts';
 import { shell } from '../../model/verdict/fix.ts';
 import { isSlowByItself } from '../../redis/slow-commands.ts';
+import { type OpenSlot, openSlots } from '../../topology/cluster/open-slots.ts';
 import { atSetting } from '../fixes/advice.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import type { Occurrence, WarningEntry } from './warning.ts';
@@ -59,29 +60,8 @@ function mastersWithoutSlots({ events, endUs }: Run): readonly Occurrence[] {
   ];
 }
 
-/** Only a node's own line of CLUSTER NODES has its open slots, as `[77->-ID]` or `[77-<-ID]`. */
-function openSlots({ events, endUs }: Run) {
-  const { views, pods } = worldAt(events, endUs);
-  const nodes = [...views.values()].flatMap(({ pod, uid, server }) => {
-    const own = server?.nodes.find(({ flags }) => flags.includes('myself'));
-    return own && !pods.get(uid)?.pod.terminating ? { pod, own } : [];
-  });
-  const open = nodes.flatMap(({ pod, own }) =>
-    own.slots
-      .filter((field) => field.startsWith('['))
-      .map((field) => ({ pod, field, slot: Number.parseInt(field.slice(1), 10) })),
-  );
-  const migrating = new Set(open.flatMap(({ field, slot }) => (field.includes('->-') ? slot : [])));
-  // Only the source's own view shows that it does not migrate the slot.
-  return open.map((one) => ({
-    ...one,
-    isMisplaced:
-      !migrating.has(one.slot) && nodes.some(({ own }) => one.field.endsWith(`-<-${own.id}]`)),
-  }));
-}
-
 function slotOccurrences(
-  open: ReturnType<typeof openSlots>,
+  open: readonly OpenSlot[],
   message: (slots: string) => string,
 ): readonly Occurrence[] {
   const slots = quantity(new Set(open.map(({ slot }) => slot)).size, 'slot');
@@ -94,7 +74,7 @@ function slotOccurrences(
 
 function migratingSlots(run: Run): readonly Occurrence[] {
   return slotOccurrences(
-    openSlots(run).filter(({ isMisplaced }) => !isMisplaced),
+    openSlots(worldAt(run.events, run.endUs)).filter(({ isMisplaced }) => !isMisplaced),
     (slots) =>
       `The cluster ended with ${slots} still migrating. Until that ends, clients get ASK redirections, and commands on several keys may fail with TRYAGAIN`,
   );
@@ -102,7 +82,7 @@ function migratingSlots(run: Run): readonly Occurrence[] {
 
 function misplacedKeys(run: Run): readonly Occurrence[] {
   return slotOccurrences(
-    openSlots(run).filter(({ isMisplaced }) => isMisplaced),
+    openSlots(worldAt(run.events, run.endUs)).filter(({ isMisplaced }) => isMisplaced),
     (slots) =>
       `The cluster ended with ${slots} marked as importing, which no node migrates. Redis marks a slot so when a master loads keys that another master owns, and clients cannot find those keys`,
   );

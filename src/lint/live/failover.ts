@@ -1,76 +1,81 @@
-/** Whether a Redis can fail over now. "Yes" and "no" each need an observation. Pure. */
+/**
+ * Whether a Redis can fail over now. Pure.
+ * A "no" must hold whatever the unread servers would say, and a "yes" needs every answer.
+ */
 
-import { tooFewVotes } from '../../checker/availability/votes.ts';
+import { errorCountsOf } from '../../live/read/read-profile.ts';
 import type { LiveRedis, LiveServer } from '../../live/reading.ts';
-import { defaultFault, type FaultTarget, masteredShard } from '../../model/fault.ts';
-import { firstFew, quantity } from '../../model/text/quantity.ts';
+import { majorityOf, votesNeeded } from '../../model/server-facts.ts';
+import { quantity } from '../../model/text/quantity.ts';
 import type { SentinelMaster } from '../../model/view.ts';
 import { promotionCandidates } from '../../redis/promotion-bars.ts';
-import { topologyOf } from '../../topology/catalogue.ts';
-import type { CheckViolation } from '../../topology/state.ts';
-import type { Topology } from '../../topology/topology.ts';
+import { parseRanges } from '../../topology/cluster/slot-ranges.ts';
+import { answersIn, type CheckViolation } from '../../topology/state.ts';
 import { violationText } from '../../topology/violation-text/violation-text.ts';
-import type { Failover, LiveRow } from '../result.ts';
+import type { Failover } from '../result.ts';
+import type { Neighbours } from '../rule.ts';
 import type { Subject } from '../subject.ts';
-
-export function layoutName({ servers }: LiveRedis): LiveRow['topology'] {
-  if (servers.some(({ view }) => view.server?.clusterEnabled)) return 'cluster';
-  if (servers.some(({ kind }) => kind === 'sentinel')) return 'sentinel';
-  if (servers.some(({ view }) => !view.server)) return 'unknown';
-  const isReplicated = servers.some(({ view }) => view.server?.replication.role === 'slave');
-  return isReplicated ? 'replication' : 'standalone';
-}
-
-export function topologyIn(redis: LiveRedis): Topology {
-  const name = layoutName(redis);
-  return topologyOf(name === 'cluster' || name === 'sentinel' ? name : 'standalone');
-}
-
-export function violationsIn(redis: LiveRedis): readonly CheckViolation[] {
-  const topology = topologyIn(redis);
-  return topology.violations(redis.world, topology.expect(redis.world));
-}
-
-export function serverLabel({ kind, pod }: LiveServer): string {
-  return kind === 'sentinel' ? `the Sentinel in ${pod.name}` : pod.name;
-}
+import { type LiveShard, outagesIn, shardsIn } from './shards.ts';
+import {
+  areMostRead,
+  foreignSentinels,
+  gapIn,
+  hasElections,
+  isRead,
+  isUp,
+  layoutName,
+  sentinelEntries,
+  serverLabel,
+  serversOf,
+  splitBrains,
+  strangeSentinels,
+  topologyIn,
+  violationsIn,
+  whyDown,
+} from './state.ts';
 
 const no = (reason: string): Failover => ({ answer: 'no', reason });
 const unread = (reason: string): Failover => ({ answer: 'unread', reason });
 
-/** @param declared the servers of its namespace */
-export function failoverOf(redis: LiveRedis, declared: readonly Subject[]): Failover {
-  const gap = whatIsUnread(redis);
-  if (gap !== null) return unread(gap);
-  const name = layoutName(redis);
-  const isLone =
-    redis.servers.length === 1 && (redis.servers[0]?.view.server?.nodes.length ?? 0) < 2;
-  if (isLone && name !== 'replication') return { answer: 'none', reason: 'it is a lone server' };
-  if (name !== 'cluster' && name !== 'sentinel') {
-    const isScaledDown = declared
-      .filter(({ workload }) => redis.workloads.includes(workload))
-      .some(({ sentinels }) => sentinels.some(({ replicas }) => replicas === 0));
-    if (isScaledDown && !redis.owner) return no('its Sentinels are scaled to no pods');
-    if (redis.owner) {
-      const reason = `the operator of ${redis.owner.kind} ${redis.owner.name} may promote a replica`;
-      return { answer: 'not-judged', reason };
-    }
-    return { answer: 'none', reason: 'no Sentinel watches its servers' };
+export function failoverOf(redis: LiveRedis, { declared, all }: Neighbours): Failover {
+  const broken = [
+    ...outagesIn(redis),
+    ...splitBrains(redis).map(({ violation }) => violationText(violation)),
+  ];
+  if (broken.length > 0) return no(broken.join('; '));
+  const gap = foreignSentinels(redis, all)[0]?.text ?? gapIn(redis);
+  const data = serversOf(redis, 'data');
+  if (gap !== null && data.length === 0) return unread(gap);
+  const isLone = redis.servers.length === 1 && (data[0]?.view.server?.nodes.length ?? 0) < 2;
+  if (isLone && layoutName(redis) !== 'replication') {
+    return gap === null ? { answer: 'none', reason: 'it is a lone server' } : unread(gap);
   }
-  const targets = topologyIn(redis).targets(redis.world);
-  const masters = targets.filter((target) => masteredShard(target) !== null);
-  if (masters.length === 0) return no('no server is a master that takes writes');
-  const lost = redis.servers
-    .flatMap(({ view }) => view.server?.nodes ?? [])
-    .find(({ slots, flags }) => slots.length > 0 && flags.includes('fail'));
-  if (lost)
-    return no(`the master of slots ${lost.slots.join(' ')} is down, and no replica has taken over`);
-  const obstacles = masters.flatMap((master) => obstacle(redis, master, targets) ?? []);
-  const proven = obstacles.filter(({ answer }) => answer === 'no');
+  if (!hasElections(redis)) return withoutElections(redis, declared, gap);
+  const shards = shardsIn(redis);
+  const obstacles = shards.map((shard) => obstaclesIn(redis, shard));
+  const proven = obstacles.flatMap((own) => own.find(({ answer }) => answer === 'no') ?? []);
   if (proven.length > 0) return no(proven.map(({ reason }) => reason).join('; '));
+  if (gap !== null) return unread(gap);
   const doubt = violationsIn(redis).find(isUnsettled);
   if (doubt) return unread(`its state is not settled: ${violationText(doubt.violation)}`);
-  return obstacles[0] ?? { answer: 'yes', reason: null };
+  if (shards.length === 0) return unread('no server is known as its master');
+  return obstacles.flat()[0] ?? { answer: 'yes', reason: null };
+}
+
+function withoutElections(
+  { workloads, owner, servers }: LiveRedis,
+  declared: readonly Subject[],
+  gap: string | null,
+): Failover {
+  const isScaledDown = declared
+    .filter(({ workload }) => workloads.includes(workload))
+    .some(({ sentinels }) => sentinels.some(({ replicas }) => replicas === 0));
+  const isUnwatched = servers.some(isRead) && !servers.some(({ state }) => state?.isWatched);
+  if (isScaledDown && isUnwatched && !owner) return no('its Sentinels are scaled to no pods');
+  if (gap !== null) return unread(gap);
+  if (!owner) return { answer: 'none', reason: 'no Sentinel watches its servers' };
+  const reason = `the operator of ${owner.kind} ${owner.name} may promote a replica`;
+  return { answer: 'not-judged', reason };
 }
 
 /** Servers that disagree about the roles may elect anybody or nobody. */
@@ -81,89 +86,85 @@ function isUnsettled({ code, violation }: CheckViolation): boolean {
   );
 }
 
-/** A server that did not answer, or one that takes part and runs in no pod that was found. */
-function whatIsUnread({ servers }: LiveRedis): string | null {
-  const silent = servers.filter((server) => server.unread !== undefined);
-  if (silent.length > 0) {
-    return [...Map.groupBy(silent, (server) => server.unread)]
-      .map(([reason, ones]) => `${firstFew(ones.map(serverLabel), 3)}: ${reason}`)
-      .join('; ');
-  }
-  const data = servers.flatMap(({ view }) => view.server ?? []);
-  const sentinels = servers.flatMap(({ view }) => view.sentinel ?? []);
-  if (data.length === 0) return 'none of its data servers runs in this namespace';
-  const isUp = ({ flags }: { flags: readonly string[] }) =>
-    !flags.some((flag) => ['s_down', 'fail', 'fail?'].includes(flag));
-  const hasOtherSentinels =
-    sentinels.length === 0
-      ? servers.some(({ state }) => state?.isWatched)
-      : sentinels
-          .flatMap(({ masters }) => masters)
-          .some(
-            (master) =>
-              new Set(master.sentinels.filter(isUp).map(({ runId }) => runId)).size >=
-              sentinels.length,
-          );
-  if (hasOtherSentinels) return 'a Sentinel watches it that was not found in its namespace';
-  const ids = new Set(data.map(({ myId }) => myId));
-  const stranger = data
-    .flatMap(({ nodes }) => nodes)
-    .find((node) => node.slots.length > 0 && isUp(node) && !ids.has(node.id));
-  return stranger ? `the master at ${stranger.ip} was not found in its namespace` : null;
+/** Empty when a replica is shown to be ready to replace the master, with the votes for it. */
+function obstaclesIn(redis: LiveRedis, shard: LiveShard): readonly Failover[] {
+  const votes = layoutName(redis) === 'cluster' ? masterVotes : sentinelVotes;
+  return [replicaObstacle(redis, shard), votes(redis, shard)].filter((one) => one !== null);
 }
 
-/** Null when a replica is shown to be ready to replace the master, with the votes for it. */
-function obstacle(
+function replicaObstacle(
   redis: LiveRedis,
-  master: FaultTarget,
-  targets: readonly FaultTarget[],
+  { key, name, master, replicas }: LiveShard,
 ): Failover | null {
-  const { servers, world } = redis;
-  const online = world.views
-    .get(master.uid)
-    ?.server?.replication.connectedReplicas.filter(({ state }) => state === 'online');
-  if (!online?.length) return no(`${master.pod} has no replica in sync`);
-  const candidates = promotionCandidates({
-    servers: servers.flatMap(({ view }) => view.server ?? []),
-    sentinels: servers.flatMap(({ view }) => view.sentinel ?? []),
-  }).find((one) => one.master === (master.nodeId ?? master.shard));
-  if (!candidates) return no(`no Sentinel that runs watches ${master.pod}`);
-  const inSync = targets.flatMap((target) => {
-    const server = servers.find(({ view }) => view.uid === target.uid);
-    const isUp = server?.view.server?.replication.masterLink === 'up';
-    return server && isUp && target.shard === master.shard ? { target, server } : [];
-  });
-  const free = inSync.filter(({ server }) => !isBarred(server));
-  const isAllBarred =
-    (free.length === 0 && inSync.length >= online.length) ||
-    (candidates.barred.length > 0 && candidates.eligible.length === 0);
-  if (isAllBarred) return no(`every replica in sync with ${master.pod} has ${candidates.setting}`);
-  if (candidates.eligible.length === 0) return no(`no replica of ${master.pod} is listed as up`);
-  const votes = master.nodeId === null ? sentinelVotes(redis, master) : masterVotes(redis, master);
-  if (votes) return votes;
-  const topology = topologyIn(redis);
-  const isSuspected = (target: FaultTarget) =>
-    servers.some(({ view }) => topology.failureState(view, target, world) !== null);
-  if (isSuspected(master)) return unread(`others take ${master.pod} for down`);
-  const ready = free.filter(({ target }) => !isSuspected(target));
-  if (ready.length === 0) return unread(`no replica of ${master.pod} is known to all as up`);
-  const fenced = ready.filter(({ server }) => neededReplicas(server) >= online.length);
-  if (fenced[0]) {
-    const { pod } = fenced[0].server;
-    const reason = `once promoted, ${pod.name} would refuse writes, because min-replicas-to-write is ${neededReplicas(fenced[0].server)} and it would have ${quantity(online.length - 1, 'replica')}`;
-    return fenced.length === ready.length ? no(reason) : unread(reason);
+  const isCluster = layoutName(redis) === 'cluster';
+  const online = master?.view.server?.replication.connectedReplicas.filter(
+    ({ state }) => state === 'online',
+  );
+  if (online?.length === 0) return no(`${name} has no replica in sync`);
+  const isListTrusted =
+    isCluster ||
+    areMostRead(serversOf(redis, 'sentinel')) ||
+    sentinelEntries(redis).every((one) => one.replicas.length > 0 && one.replicas.every(isUp));
+  const listed = promotionCandidates(answersIn(redis.world)).find(
+    (one) => isListTrusted && one.master === key,
+  );
+  const listedUp = listed ? listed.barred.length + listed.eligible.length : Infinity;
+  // A stopped replica stays online at its master until repl-timeout.
+  const maxInSync = Math.min(online?.length ?? Infinity, listedUp);
+  const inSync = replicas.filter(({ view }) => view.server?.replication.masterLink === 'up');
+  const free = inSync.filter((one) => !isBarred(one));
+  const ready = free.filter((one) => !isSuspected(redis, one));
+  const areAllRead = inSync.length >= maxInSync;
+  const isNoneListed = listed?.eligible.length === 0;
+  if (isNoneListed ? listed.barred.length > 0 : areAllRead && free.length === 0) {
+    const setting = isCluster ? 'cluster-replica-no-failover yes' : 'replica-priority 0';
+    return no(`every replica in sync with ${name} has ${setting}`);
   }
+  if (isNoneListed) return no(`no replica of ${name} is listed as up${loginHint(inSync)}`);
+  const refusals = free.flatMap((one) => whyUseless(one, maxInSync, isCluster) ?? []);
+  if (refusals[0] && areAllRead && refusals.length === free.length) return no(refusals[0]);
+  if (!master || !online) return unread(`${name} was not read`);
+  if (isSuspected(redis, master))
+    return unread(`others take ${name} for down${loginHint([master])}`);
+  if (ready.length === 0) return unread(`no replica of ${name} is known to all as up`);
   // The Sentinels may choose any ready replica, so each one must accept its promotion.
-  const [doubt] =
-    master.nodeId === null ? ready.flatMap(({ server }) => mayRefuse(server) ?? []) : [];
+  const [doubt] = [...refusals, ...(isCluster ? [] : ready.flatMap((one) => mayRefuse(one) ?? []))];
   return doubt === undefined ? null : unread(doubt);
 }
 
-/** How many replicas a server needs to take writes. */
-function neededReplicas({ state }: LiveServer): number {
+function isSuspected(redis: LiveRedis, { view: { uid } }: LiveServer): boolean {
+  const { servers, world } = redis;
+  const topology = topologyIn(redis);
+  const target = topology.targets(world).find((one) => one.uid === uid);
+  return !target || servers.some(({ view }) => topology.failureState(view, target, world) !== null);
+}
+
+/** A Sentinel does not tell its password, but a server counts the pings that it refuses. */
+function loginHint(servers: readonly LiveServer[]): string {
+  const refused = (info: ReadonlyMap<string, string>) => errorCountsOf(info).NOAUTH ?? 0;
+  const one = servers.find(
+    ({ state, view }) =>
+      state && !view.server?.clusterEnabled && refused(state.second) > refused(state.first),
+  );
+  return one
+    ? `, and ${one.pod.name} keeps answering NOAUTH, so check the Sentinels' auth-pass`
+    : '';
+}
+
+/** Why the choice of this replica would give no master that takes writes. */
+function whyUseless(
+  { pod, state }: LiveServer,
+  maxInSync: number,
+  isCluster: boolean,
+): string | null {
   const { 'min-replicas-to-write': count = 0, 'min-replicas-max-lag': lagS } =
     state?.settings ?? {};
-  return lagS === '0' ? 0 : Number(count);
+  if (lagS !== '0' && Number(count) >= maxInSync) {
+    return `once promoted, ${pod.name} would refuse writes, because min-replicas-to-write is ${count} and it would have ${quantity(maxInSync - 1, 'replica')}`;
+  }
+  return !isCluster && state?.deniesCommands.length
+    ? `${pod.name} denies ${state.deniesCommands.join(', ').toUpperCase()}, which a Sentinel sends to promote it`
+    : null;
 }
 
 function isBarred({ view: { server } }: LiveServer): boolean {
@@ -186,52 +187,63 @@ function mayRefuse({ pod, state, changedSecret }: LiveServer): string | null {
 }
 
 /** A replica needs the votes of most masters that have slots, the lost one included. */
-function masterVotes(redis: LiveRedis, master: FaultTarget): Failover | null {
-  const nodes = redis.world.views.get(master.uid)?.server?.nodes ?? [];
-  const all = nodes.filter(({ slots }) => slots.length > 0);
-  const voters = all.filter(
-    ({ id, flags }) => id !== master.nodeId && !flags.some((flag) => flag.startsWith('fail')),
-  );
-  return voters.length * 2 > all.length
+function masterVotes({ world }: LiveRedis, { key, name, master }: LiveShard): Failover | null {
+  const witnesses = master?.view.server ? [master.view.server] : answersIn(world).servers;
+  const [best] = witnesses
+    .map(({ nodes }) => nodes.filter(({ slots }) => parseRanges(slots).length > 0))
+    .map((all) => ({
+      all: all.length,
+      voters: all.filter((one) => one.id !== key && isUp(one)).length,
+    }))
+    .sort((a, b) => b.voters - a.voters);
+  return !best || best.voters >= majorityOf(best.all)
     ? null
-    : no(
-        `without ${master.pod}, ${voters.length} of ${all.length} masters could vote, which is no majority`,
-      );
+    : no(`without ${name}, ${best.voters} of ${best.all} masters could vote, which is no majority`);
 }
 
 /** Enough Sentinels for an election must outlive the master's pod, and one must reach that many. */
-function sentinelVotes({ servers, world }: LiveRedis, master: FaultTarget): Failover | null {
-  const shortfall = tooFewVotes({ name: defaultFault, targets: [master], before: world });
-  const views = servers.flatMap(({ pod, view }) =>
-    (view.sentinel?.masters ?? [])
-      .filter(({ name }) => name === master.shard)
-      .map((own) => ({
-        isLost: pod.uid === master.uid,
-        needs: Math.max(own.quorum, Math.floor((own.sentinels.length + 1) / 2) + 1),
-        reaches: 1 + reachedPeers(own),
-      })),
-  );
-  const left = views.filter(({ isLost }) => !isLost);
-  const needs = Math.min(...views.map((one) => one.needs));
-  if (shortfall !== null || left.length === 0) {
+function sentinelVotes(redis: LiveRedis, { key, name, master }: LiveShard): Failover | null {
+  const found = serversOf(redis, 'sentinel');
+  const watchers = found.flatMap((server) => {
+    const own = server.view.sentinel?.masters.find((one) => one.name === key);
+    if (own) {
+      const needs = votesNeeded(own.sentinels.length + 1, own.quorum);
+      return { server, needs, reaches: 1 + reachedPeers(own) };
+    }
+    // Each Sentinel has its own quorum and list, so an unread one is taken at its best.
+    const mayWatch = !isRead(server) && whyDown(redis, server) === null;
+    return mayWatch ? { server, needs: majorityOf(found.length), reaches: Infinity } : [];
+  });
+  const hasStrangers =
+    strangeSentinels(redis).length > 0 || (watchers.length === 0 && master?.state?.isWatched);
+  if (hasStrangers) return unread(`Sentinels outside its pods watch ${name}`);
+  if (watchers.length === 0) return no(`no Sentinel that runs watches ${name}`);
+  const left = watchers.filter(({ server }) => server.pod.uid !== master?.pod.uid);
+  const needs = Math.min(...(left.length > 0 ? left : watchers).map((one) => one.needs));
+  if (left.length < needs) {
     return no(
-      `an election needs the votes of ${needs} Sentinels, and without ${master.pod} ${left.length} would be left`,
+      `an election needs the votes of ${needs} Sentinels, and without ${name} ${left.length} would be left`,
     );
   }
   if (left.every((one) => one.reaches < one.needs)) {
-    return no(`no Sentinel of ${master.pod} reaches enough others for ${needs} votes`);
+    return no(`no Sentinel of ${name} reaches enough others for ${needs} votes`);
   }
-  const mute = servers.find(({ givesVote }) => givesVote === false || givesVote === null);
+  const denying = left.filter(({ server }) => server.givesVote === false);
+  const mute =
+    denying[0] ??
+    watchers.find(({ server: { givesVote } }) => givesVote === false || givesVote === null);
   if (mute && needs > 1) {
-    const what = mute.givesVote === null ? 'refused ACL LIST, so it may deny' : 'denies';
-    return unread(
-      `${serverLabel(mute)} ${what} the command with which the others ask for its vote`,
+    const what = mute.server.givesVote === null ? 'refused ACL LIST, so it may deny' : 'denies';
+    // A candidate's vote for itself takes no command.
+    const answer = left.length - denying.length + 1 < needs ? no : unread;
+    return answer(
+      `${serverLabel(mute.server)} ${what} the command with which the others ask for its vote`,
     );
   }
-  const lost = views.length - left.length;
+  const lost = watchers.length - left.length;
   return left.some((one) => Math.min(left.length, one.reaches - lost) >= one.needs)
     ? null
-    : unread(`the Sentinels of ${master.pod} do not all reach each other`);
+    : unread(`the Sentinels of ${name} do not all reach each other`);
 }
 
 /** A data server answers the pings for a Sentinel that announces its address, but gives no vote. */

@@ -2,7 +2,7 @@
 
 import { ignoreEntries } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
-import { operatorOwner } from '../../kube/owned-workloads.ts';
+import { isRolling, operatorOwner } from '../../kube/owned-workloads.ts';
 import { podSpecOf } from '../../kube/resolved/objects.ts';
 import type { LiveRequest } from '../../live/read/read-cluster.ts';
 import type { LiveCluster, LiveNamespace, LiveRedis } from '../../live/reading.ts';
@@ -22,10 +22,12 @@ import {
   type LiveResult,
   type LiveRow,
 } from '../result.ts';
+import type { Neighbours } from '../rule.ts';
 import { type Subject, subjectsOf } from '../subject.ts';
 import { lintWithFixes } from '../with-fixes.ts';
-import { failoverOf, layoutName, serverLabel } from './failover.ts';
+import { failoverOf } from './failover.ts';
 import { liveRules, unreadRule } from './rules.ts';
+import { layoutName, serverLabel } from './state.ts';
 
 const maxClauses = 6;
 const rehearsal = 'redis-k8s-chaos run PLAN.yaml';
@@ -48,9 +50,10 @@ export async function judgeCluster(
       (line, [flag, value]) => (value ? `${line} --${flag} ${shellWord(value)}` : line),
       `redis-k8s-chaos ${name} --live`,
     );
+  const all = cluster.namespaces.flatMap(({ redises }) => redises);
   const parts = await Promise.all(
     cluster.namespaces.map((one) =>
-      judgeNamespace(one, named.selector, command).catch((error: unknown) => {
+      judgeNamespace(one, all, named.selector, command).catch((error: unknown) => {
         const message = `it could not be judged: ${describeError(error)}`;
         const findings = [namespaceFinding(one.name, message, command)];
         return { redises: [], servers: [], findings, suppressed: [], notes: [] };
@@ -94,6 +97,7 @@ function namespaceFinding(namespace: string, message: string, command: Command):
 
 async function judgeNamespace(
   read: LiveNamespace,
+  everyRedis: readonly LiveRedis[],
   selector: string | null,
   command: Command,
 ): Promise<Omit<LiveResult, 'context'>> {
@@ -106,16 +110,24 @@ async function judgeNamespace(
       return { declared: [], servers: [], findings, suppressed: [], notes: [] };
     },
   );
-  const rows = read.redises.map((redis) => ({ redis, row: rowOf(redis, declared, command) }));
+  const neighbours = { declared, all: everyRedis };
+  const rows = read.redises.map((redis) => ({
+    redis,
+    row: rowOf(redis, read, neighbours, command),
+  }));
   const ofState = rows.flatMap(({ redis, row }) =>
     liveRules.flatMap(({ id, severity, fix, check }) => {
-      const clauses = [...new Set(check(redis, row.failover, declared))];
+      const clauses = [...new Set(check(redis, row.failover, neighbours))];
       if (clauses.length === 0) return [];
       const more = clauses.length > maxClauses ? [`and ${clauses.length - maxClauses} more`] : [];
       const finding: LintFinding = {
         id,
         severity,
-        message: [...clauses.slice(0, maxClauses), ...more].join('; '),
+        message: [
+          ...clauses.slice(0, maxClauses),
+          ...more,
+          ...(row.rolling ? ['a rollout is under way'] : []),
+        ].join('; '),
         fix: { summary: fix.summary, place: { object: row.workloads[0] ?? '' } },
         confirm: command('lint', namespace, redis.selector),
       };
@@ -206,7 +218,12 @@ function reportsOf({ servers }: LiveRedis): readonly ReportedSettings[] {
   });
 }
 
-function rowOf(redis: LiveRedis, declared: readonly Subject[], command: Command): LiveRow {
+function rowOf(
+  redis: LiveRedis,
+  { exported }: LiveNamespace,
+  neighbours: Neighbours,
+  command: Command,
+): LiveRow {
   const { namespace, selector, servers, dataBytes, owner, clients } = redis;
   const limits = servers
     .filter(({ view }) => view.server?.replication.role === 'master')
@@ -214,10 +231,11 @@ function rowOf(redis: LiveRedis, declared: readonly Subject[], command: Command)
       Math.min(memoryLimitBytes ?? Infinity, Number(state?.settings.maxmemory) || Infinity),
     );
   const count = (kind: string) => servers.filter((one) => one.kind === kind).length;
+  const workloads = redis.workloads.map(objectName);
   const isListed = servers.some(({ connections }) => typeof connections === 'object');
   return {
     namespace,
-    workloads: redis.workloads.map(objectName),
+    workloads,
     selector,
     operatorResource: owner && `${owner.kind} ${owner.name}`,
     topology: layoutName(redis),
@@ -228,7 +246,8 @@ function rowOf(redis: LiveRedis, declared: readonly Subject[], command: Command)
     clients: isListed
       ? clients.map(({ workload, connections }) => ({ workload, connections }))
       : null,
-    failover: failoverOf(redis, declared),
+    failover: failoverOf(redis, neighbours),
+    rolling: exported.some((one) => workloads.includes(objectName(one)) && isRolling(one)),
     rehearse: command('init', namespace, selector),
   };
 }

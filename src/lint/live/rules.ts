@@ -8,18 +8,18 @@ import { formatBytes } from '../../model/size.ts';
 import { firstFew } from '../../model/text/quantity.ts';
 import { persistenceFailures } from '../../redis/persistence-failures.ts';
 import { concentrations } from '../../topology/concentration.ts';
-import { violationText } from '../../topology/violation-text/violation-text.ts';
-import type { Failover, Severity } from '../result.ts';
-import type { LintRule } from '../rule.ts';
-import type { Subject } from '../subject.ts';
-import { layoutName, topologyIn, violationsIn } from './failover.ts';
-
-export interface LiveRule extends Pick<LintRule, 'id' | 'description' | 'fix'> {
-  readonly severity: Severity;
-  readonly of: 'live';
-  /** One clause for each thing that is wrong. `declared` are the namespace's servers. */
-  check(redis: LiveRedis, failover: Failover, declared: readonly Subject[]): readonly string[];
-}
+import type { LiveRule } from '../rule.ts';
+import { outagesIn } from './shards.ts';
+import {
+  byReason,
+  foreignSentinels,
+  gapIn,
+  hasElections,
+  isMaster,
+  serversOf,
+  topologyIn,
+} from './state.ts';
+import { violationRules } from './violation-rules.ts';
 
 /** A fork copies the pages that change, and a full resynchronisation adds the replicas' buffers. */
 const maxShareOfLimit = { forks: 2 / 3, otherwise: 0.9 };
@@ -32,10 +32,6 @@ type AnsweredServer = LiveServer & { readonly state: DataState };
 
 function answeredServers({ servers }: LiveRedis): readonly AnsweredServer[] {
   return servers.filter((server): server is AnsweredServer => server.state !== undefined);
-}
-
-function isMaster({ view }: LiveServer): boolean {
-  return view.server?.replication.role === 'master';
 }
 
 /** Each replica that was read, with its master. */
@@ -71,7 +67,7 @@ function refusedWrites(redis: LiveRedis): readonly string[] {
 
 function refusedLogins(redis: LiveRedis): readonly string[] {
   // After a failover the old master logs in at its replica.
-  const swaps = ['sentinel', 'cluster'].includes(layoutName(redis));
+  const swaps = hasElections(redis);
   const links = pairsIn(redis).flatMap(({ master, replica }) => [
     { from: replica, to: master },
     ...(swaps ? [{ from: master, to: replica }] : []),
@@ -83,20 +79,6 @@ function refusedLogins(redis: LiveRedis): readonly string[] {
     const what = sends.digest === null ? 'no password' : 'a wrong password';
     return `as a replica of ${to.pod.name}, ${from.pod.name} would send ${what}`;
   });
-}
-
-/** A Sentinel that runs, but that another cannot reach for a moment, is not stale. */
-function staleSentinels(redis: LiveRedis): readonly string[] {
-  const views = redis.servers.flatMap(({ view }) => view.sentinel ?? []);
-  const ids = new Set(views.map(({ myId }) => myId));
-  const listsStranger = views
-    .flatMap(({ masters }) => masters.flatMap(({ sentinels }) => sentinels))
-    .some(({ runId, flags }) => flags.includes('s_down') && !ids.has(runId));
-  return violationsIn(redis).flatMap(({ violation }) =>
-    listsStranger && violation.kind === 'sentinel-count' && violation.knows >= violation.there
-      ? violationText(violation)
-      : [],
-  );
 }
 
 function smallBacklogs(redis: LiveRedis): readonly string[] {
@@ -121,39 +103,46 @@ export const unreadRule: Omit<LiveRule, 'of'> = {
   severity: 'warning',
   description: 'with --live, a namespace, a server or what decides a failover could not be read',
   fix: { summary: 'Remove the stated obstacle, such as a missing right or login, and ask again' },
-  check: (_, { answer, reason }) =>
-    answer === 'unread' ? [`it is not known whether it can fail over: ${reason}`] : [],
+  check: (redis, { answer, reason }) =>
+    answer === 'unread'
+      ? [`it is not known whether it can fail over: ${reason}`]
+      : byReason(redis.servers, ({ unread }) => unread),
 };
 
 const rules: readonly Omit<LiveRule, 'of'>[] = [
+  {
+    id: 'redis-down',
+    severity: 'error',
+    description: 'with --live, a Redis or one of its shards has no master that takes new clients',
+    fix: { summary: "Read the events of its workload and pods, and the servers' logs" },
+    check: outagesIn,
+  },
   {
     id: 'cannot-fail-over',
     severity: 'error',
     description: 'with --live, no replica would replace a master that is lost now',
     fix: { summary: 'Give each master a replica in sync that may be promoted, and enough voters' },
-    check: (_, { answer, reason }) => (answer === 'no' ? [`it cannot fail over: ${reason}`] : []),
+    check: (redis, { answer, reason }) =>
+      answer === 'no' && (hasElections(redis) || outagesIn(redis).length === 0)
+        ? [`it cannot fail over: ${reason}`]
+        : [],
   },
   unreadRule,
   {
-    id: 'server-unhealthy',
-    severity: 'warning',
-    description: 'with --live, a pod is not ready, or a replica has lost its master',
-    fix: { summary: "Read the server's log and the pod's events" },
-    check: (redis) =>
-      violationsIn(redis)
-        .filter(({ violation: { kind } }) => kind === 'pod-not-ready' || kind === 'link-down')
-        .map(({ violation }) => violationText(violation)),
-  },
-  {
-    id: 'stale-sentinels',
-    severity: 'warning',
-    description: 'with --live, a Sentinel counts others that are gone towards its majority',
+    id: 'sentinels-merged',
+    severity: 'error',
+    description:
+      'with --live, the Sentinels vote with those of another Redis, whose master they may impose',
     fix: {
       summary:
-        'While the master is up, send SENTINEL RESET to one Sentinel at a time, 30 s apart; then give each a fixed id',
+        'Save the data of both first; then give each Redis its own master name and passwords, and reset its Sentinels',
     },
-    check: staleSentinels,
+    check: (redis, _, { all }) =>
+      foreignSentinels(redis, all)
+        .filter(({ of }) => [redis, of].every((one) => serversOf(one, 'data').length > 0))
+        .map(({ text }) => text),
   },
+  ...violationRules,
   {
     id: 'last-save-failed',
     severity: 'warning',
@@ -205,7 +194,7 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
     fix: { summary: 'Spread the pods, or pair each master with a replica that runs elsewhere' },
     check(redis, { answer }) {
       // With a server missing, the rest of its shard would seem to be all of it.
-      if (answer === 'unread') return [];
+      if (answer === 'unread' || gapIn(redis) !== null) return [];
       const expectation = topologyIn(redis).expect(redis.world);
       return concentrations(redis.world, expectation).map(({ text }) => text);
     },
@@ -236,7 +225,7 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
     severity: 'warning',
     description: 'with --live, a setting in force differs from the one that a restart would give',
     fix: { summary: 'Write the value in force into the manifests' },
-    check: (redis, _, declared) =>
+    check: (redis, _, { declared }) =>
       // An operator may apply its resource's settings with CONFIG SET after every start.
       (redis.owner ? [] : answeredServers(redis)).flatMap(({ pod, workload, container, state }) => {
         const server = declared.find(

@@ -32,6 +32,7 @@ function rowLines(row: LiveRow): readonly string[] {
     `  data:           ${dataBytes === null ? 'unread' : `${formatBytes(dataBytes)}${limit}`}`,
     `  clients:        ${named ? firstFew(named, 8) || 'none connected' : 'unread'}`,
     `  can fail over:  ${answers[failover.answer]}${failover.reason === null ? '' : `; ${failover.reason}`}`,
+    ...(row.rolling ? ['  rolling:        yes, so this answer may soon change'] : []),
     `  rehearse:       ${row.rehearse}`,
   ];
 }

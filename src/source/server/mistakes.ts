@@ -11,7 +11,7 @@ import type { Container } from '../../kube/resolved/pod.ts';
 import { isPlain } from '../../kube/resolved/value.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { majorityOf } from '../../model/server-facts.ts';
+import { votesNeeded } from '../../model/server-facts.ts';
 import { meantDirective } from './directive-names.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
 import type { Directive } from './settings.ts';
@@ -157,7 +157,7 @@ export function writeFenceOffBy(server: Server): string | null {
 
 /** Whether the loss of one Sentinel leaves too few for the quorum or for a majority. */
 export function needsEverySentinel(quorum: number, sentinels: number): boolean {
-  return Math.max(majorityOf(sentinels), quorum || 0) >= sentinels;
+  return votesNeeded(sentinels, quorum || 0) >= sentinels;
 }
 
 /** Whether an exporter's container names no password, Secret or credentials. */

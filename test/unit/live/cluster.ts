@@ -69,6 +69,7 @@ function stateOf({ info, later, server: _, ...change }: Change): DataState {
     elapsedMs: 5000,
     isWatched: false,
     lacksCommands: [],
+    deniesCommands: [],
     sends: { user: 'default', digest: 'present' },
     accepts: new Map([['default', ['present']]]),
     ...change,
@@ -78,7 +79,11 @@ function stateOf({ info, later, server: _, ...change }: Change): DataState {
 
 /** Judges a namespace whose servers answered as in `world`. */
 export function judged(world: WorldState, setup: Setup = {}) {
-  const { changes = {}, nodeOf = (pod) => `node-of-${pod}`, unread = [] } = setup;
+  return judgedTogether([namespaceOf(world, setup)], { unread: setup.unread ?? [] });
+}
+
+export function namespaceOf(world: WorldState, setup: Setup = {}) {
+  const { changes = {}, nodeOf = (pod) => `node-of-${pod}` } = setup;
   const command = 'redis-server --appendonly yes --maxmemory 100mb';
   const workload = statefulSet('redis', world.views.size, command, setup.metadata);
   const serverOf = (view: NodeView): LiveServer[] => {
@@ -100,14 +105,21 @@ export function judged(world: WorldState, setup: Setup = {}) {
     ];
   };
   const servers = [...world.views.values(), ...world.sentinels.values()].flatMap(serverOf);
-  const objects = [workload, ...(setup.objects ?? [])];
+  return namespaceWith('shop', [workload, ...(setup.objects ?? [])], servers);
+}
+
+export function namespaceWith(name, objects, servers) {
   const workloads = new Map([
     ['10.9.9.9', { namespace: 'web', kind: 'Deployment', name: 'reports' }],
   ]);
-  const redises = redisesOf('shop', objects, [], servers, { nodes: [], workloads });
-  const namespaces = [{ name: 'shop', exported: objects, objects, redises }];
+  const redises = redisesOf(name, objects, [], servers, { nodes: [], workloads });
+  return { name, exported: objects, objects, redises };
+}
+
+export function judgedTogether(namespaces, { stateOnly = false, request = {}, ...cluster } = {}) {
   return judgeCluster(
-    { context: 'prod', namespaces, unread, notes: [] },
-    { kubeconfig: null, context: null, namespace: null, selector: null },
+    { context: 'prod', namespaces, unread: [], notes: [], ...cluster },
+    { kubeconfig: null, context: null, namespace: null, selector: null, ...request },
+    stateOnly,
   );
 }

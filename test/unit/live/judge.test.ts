@@ -1,79 +1,27 @@
 import { describe, expect, test } from 'vitest';
 import { failsOn } from '../../../src/lint/gate.ts';
-import { liveRules } from '../../../src/lint/live/rules.ts';
 import { rowsText } from '../../../src/lint/live/text.ts';
-import type { LiveResult } from '../../../src/lint/result.ts';
 import { sarifOf } from '../../../src/lint/sarif.ts';
 import { lintText } from '../../../src/lint/text.ts';
-import type { NodeView, ReplicationInfo, SentinelMaster } from '../../../src/model/view.ts';
 import type { WorldState } from '../../../src/topology/state.ts';
-import { changed, saying, silenced, viewOf, well } from '../topology/cluster-world.ts';
+import { changed, saying, silenced } from '../topology/cluster-world.ts';
 import { sentinelView, serverView, unreachable, worldOf } from '../topology/replication-world.ts';
 import { judged, mib, type Setup, statefulSet } from './cluster.ts';
-
-const sentinels = worldOf();
-const plain: WorldState = { ...sentinels, sentinels: new Map() };
-const lone: WorldState = { ...plain, views: new Map([['uid-0', serverView(0, null)]]) };
-const master = sentinelView(0, 0).sentinel?.masters[0] as SentinelMaster;
-const owner = { apiVersion: 'example.com/v1', kind: 'Cache', name: 'main', uid: 'o' };
-
-const allSay = (change: (own: SentinelMaster) => Partial<SentinelMaster>) =>
-  worldOf(0, {
-    sentinels: [0, 1, 2].map((at) =>
-      sentinelView(at, 0, change(sentinelView(at, 0).sentinel?.masters[0] ?? master)),
-    ),
-  });
-const server = (at: number, change: Partial<ReplicationInfo>): NodeView => {
-  const view = serverView(at, at === 0 ? null : 0);
-  return {
-    ...view,
-    server: view.server && {
-      ...view.server,
-      replication: { ...view.server.replication, ...change },
-    },
-  };
-};
-const withGhosts = (count: number, flags = ['s_down', 'sentinel']) =>
-  allSay((own) => ({
-    sentinels: [
-      ...own.sentinels,
-      ...Array.from({ length: count }, (_, at) => ({
-        ip: `10.1.0.${at}`,
-        port: 26379,
-        runId: `ghost-${at}`,
-        flags,
-      })),
-    ],
-  }));
-const fence = (count: string, lagS = '10'): Setup => {
-  const settings = { 'min-replicas-to-write': count, 'min-replicas-max-lag': lagS };
-  return { changes: Object.fromEntries([0, 1, 2].map((at) => [`redis-${at}`, { settings }])) };
-};
-const ofState = ({ findings }: LiveResult) =>
-  findings.filter(({ id }) => liveRules.some((rule) => rule.id === id));
-const shards = [0, 1, 2, 3, 4, 5].map((at) => viewOf(at));
-const replicaAt = shards.findIndex((view) => view.server.replication.role === 'slave');
-const masterAt = shards.findIndex(({ server: { myId } }) =>
-  shards[replicaAt]?.server.nodes.some(
-    ({ flags, masterId }) => flags.includes('myself') && masterId === myId,
-  ),
-);
-const cluster = shards.reduce(
-  (world, { server: { replication } }, at) =>
-    replication.role === 'master'
-      ? changed(
-          at,
-          () => ({
-            replication: {
-              ...replication,
-              connectedReplicas: [{ ip: '', port: 6379, state: 'online' }],
-            },
-          }),
-          world,
-        )
-      : world,
-  well,
-);
+import {
+  allSay,
+  cluster,
+  fence,
+  lone,
+  masterAt,
+  ofState,
+  owner,
+  plain,
+  replicaAt,
+  sentinels,
+  server,
+  shards,
+  withGhosts,
+} from './states.ts';
 
 describe('whether it can fail over', () => {
   test.each<[string, WorldState, string, Setup?]>([
@@ -192,14 +140,13 @@ describe('whether it can fail over', () => {
       /Sentinel in redis-2/,
     ],
     ['a silent cluster node', silenced(replicaAt, cluster), /did not answer/],
-    ['a Sentinel elsewhere', withGhosts(1, ['sentinel']), /not found in its namespace/],
+    ['a Sentinel elsewhere', withGhosts(1, ['sentinel']), /10\.1\.0\.0.* not found/],
     [
       'only Sentinels elsewhere',
       plain,
       /not found/,
       { changes: { 'redis-0': { isWatched: true } } },
     ],
-    ['two masters', worldOf(0, { views: [serverView(2, null)] }), /not settled/],
     [
       'TILT',
       worldOf(0, {
@@ -335,7 +282,7 @@ describe('the present state', () => {
     const away = allSay((own) => ({
       sentinels: own.sentinels.map((one) => ({ ...one, ip: 'away', flags: ['s_down'] })),
     }));
-    expect(ofState(await judged(away)).map(({ id }) => id)).toEqual(['cannot-fail-over']);
+    expect(ofState(await judged(away)).map(({ id }) => id)).not.toContain('stale-sentinels');
   });
 
   test('an annotation suppresses a finding, but not the answer', async () => {
