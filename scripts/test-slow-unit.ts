@@ -79,6 +79,7 @@ export const slowUnit: string[] = [
   'init/init-search',
   'init/init-written-plan',
   'init/skill',
+  'kube/client/kubeconfig',
   'kube/client/like-kubectl',
   'kube/helm/chart-source',
   'kube/introduce-script',

@@ -1,9 +1,12 @@
-import type { KubeConfig, RequestContext } from '@kubernetes/client-node';
+import type { KubeConfig } from '@kubernetes/client-node';
 import { Agent, type Dispatcher, request } from 'undici';
 import { InfrastructureError } from '../../model/errors.ts';
+import type { JsonMap } from '../../model/json-value.ts';
 import { systemClock } from '../../platform/clock.ts';
+import { authenticate, credentialOf, impersonation } from './credentials.ts';
 import { apiError, isTransient, KubeApiError, KubeNetworkError } from './errors.ts';
-import { credentialError, withExecInfo } from './exec-plugin.ts';
+import { forgetCredential } from './exec-plugin.ts';
+import { type KubeContext, readKubeconfigs, resolveContext } from './kubeconfig.ts';
 import { proxyFromEnvironment } from './proxy.ts';
 
 /**
@@ -14,6 +17,10 @@ export interface KubeTarget {
   readonly kubeconfig: string | null;
   /** Null for the file's current context. */
   readonly context: string | null;
+  /** True for a run, its plan and its clean-up, which must never move to another cluster. */
+  readonly deploys?: boolean;
+  /** Where the pod's service account is mounted; left out for the usual place. */
+  readonly accountFolder?: string;
 }
 
 interface KubeRequest {
@@ -33,8 +40,8 @@ const requestTimeoutMs = 15_000;
 const retryWindowMs = 20_000;
 
 /**
- * The API of one cluster. client-node reads the kubeconfig and handles authentication
- * (certificates, tokens, exec plugins, OIDC, proxies); our requests are plain JSON over kept-alive
+ * The API of one cluster. client-node gets the one resolved context and turns it into
+ * headers and TLS settings, also for OIDC and proxies; our requests are plain JSON over kept-alive
  * connections. We do not use its typed API, because that drops fields it does not know, so that a
  * misspelt one is never refused, turns times into Date objects, and makes a new TLS connection for
  * each request.
@@ -42,7 +49,11 @@ const retryWindowMs = 20_000;
 export interface KubeConnection {
   readonly server: string;
   readonly context: string;
-  readonly config: KubeConfig;
+  /** Whether the pod's service account is used. */
+  readonly isInCluster: boolean;
+  readonly config: Pick<KubeConfig, 'applyToHTTPSOptions' | 'getContextObject'>;
+  /** Waits for the credential. Call it before a deadline starts, because a login can take minutes. */
+  logIn(signal: AbortSignal): Promise<unknown>;
   /**
    * Sends the request once; after a 401, which changes nothing, once more with new credentials.
    * @throws KubeApiError, KubeNetworkError, or the signal's reason
@@ -56,45 +67,23 @@ export interface KubeConnection {
   close(): Promise<void>;
 }
 
-/** All context names in the kubeconfig, and the current one. Does not contact any cluster. */
-export async function readKubeConfig(kubeconfig: string | null): Promise<KubeConfig> {
-  // Loaded only when a cluster is used, and without the rest of the package, whose models would add
-  // 2 MB to the bundle.
-  const { KubeConfig } = await import('@kubernetes/client-node/dist/config.js');
-  const config = new KubeConfig();
-  try {
-    if (kubeconfig === null) config.loadFromDefault();
-    else config.loadFromFile(kubeconfig);
-  } catch (cause) {
-    const file = kubeconfig ?? process.env.KUBECONFIG ?? '~/.kube/config';
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new InfrastructureError(`cannot read the kubeconfig ${file}: ${reason}`, { cause });
-  }
-  return config;
-}
-
 /** Our own kind clusters are on this host's container network, where no proxy leads. */
 const ownContextPrefix = 'kind-rkc-';
 
-/** Reads the kubeconfig, and adds what kubectl does and client-node leaves out. */
-async function loadContext(target: KubeTarget, env: NodeJS.ProcessEnv) {
-  const config = await readKubeConfig(target.kubeconfig);
-  if (target.context !== null) config.setCurrentContext(target.context);
-  const context = config.getCurrentContext();
-  const given = config.getCurrentCluster();
-  if (!given) {
-    throw new InfrastructureError(
-      `the kubeconfig ${target.kubeconfig ?? '(default)'} has no cluster for context ${context}`,
-    );
-  }
-  const proxyUrl =
-    given.proxyUrl ||
-    (context.startsWith(ownContextPrefix) ? null : proxyFromEnvironment(given.server, env));
-  const cluster = proxyUrl ? { ...given, proxyUrl } : given;
-  const user = config.getCurrentUser();
-  config.clusters = config.clusters.map((one) => (one === given ? cluster : one));
-  config.users = config.users.map((one) => (one === user ? withExecInfo(one, given) : one));
-  return { config, context, server: given.server.replace(/\/$/, '') };
+async function loadContext(target: KubeTarget, env: NodeJS.ProcessEnv): Promise<KubeContext> {
+  const files = readKubeconfigs(target.kubeconfig, env, target.accountFolder);
+  const found = resolveContext(files, target.context, target.deploys);
+  const { name, server } = found;
+  const proxy = name.startsWith(ownContextPrefix) ? null : proxyFromEnvironment(server, env);
+  const cluster: JsonMap = {
+    ...found.cluster,
+    'proxy-url': found.cluster['proxy-url'] || proxy || undefined,
+  };
+  if (!server.startsWith('http:') || cluster['insecure-skip-tls-verify'])
+    return { ...found, cluster };
+  // As behind `kubectl proxy`: no credential travels in plain text. client-node demands the field.
+  const user = Object.fromEntries(Object.entries(found.user).filter(([key]) => /^as\b/.test(key)));
+  return { ...found, user, cluster: { ...cluster, 'insecure-skip-tls-verify': true } };
 }
 
 /** Reads the kubeconfig and sends nothing yet. */
@@ -102,36 +91,68 @@ export async function connectKube(
   target: KubeTarget,
   env: NodeJS.ProcessEnv = process.env,
 ): Promise<KubeConnection> {
-  const first = await loadContext(target, env);
-  const { context, server } = first;
-  let { config } = first;
-  const ownAgent = new Agent();
-  let dispatcher: Dispatcher | null = null;
+  // Loaded only when a cluster is used, and without the rest of the package, whose models would add
+  // 2 MB to the bundle.
+  const client = await import('@kubernetes/client-node/dist/config.js');
+  let resolved = await loadContext(target, env);
+  const { name: context, server, isInCluster } = resolved;
+  const closing = new AbortController();
+  let loaded: { readonly text: string; readonly config: KubeConfig } | null = null;
+  let pool: { readonly config: KubeConfig; readonly dispatcher: Dispatcher } | null = null;
+
+  /** A new credential needs a new KubeConfig, because client-node keeps its first certificate. */
+  function configWith(credential: JsonMap): KubeConfig {
+    const { name, namespace, cluster, user } = resolved;
+    const text = JSON.stringify({
+      'current-context': name,
+      contexts: [{ name, context: { cluster: name, user: name, namespace } }],
+      clusters: [{ name, cluster }],
+      users: [{ name, user: { ...user, exec: undefined, ...credential } }],
+    });
+    if (loaded?.text !== text) {
+      const config = new client.KubeConfig();
+      config.loadFromString(text);
+      loaded = { text, config };
+    }
+    return loaded.config;
+  }
+
+  async function logIn(signal: AbortSignal): Promise<JsonMap> {
+    signal.throwIfAborted();
+    closing.signal.throwIfAborted();
+    return beforeAbort(credentialOf(resolved, closing.signal), signal);
+  }
 
   async function send(spec: KubeRequest, signal: AbortSignal): Promise<string> {
-    const used = config;
+    const credential = await logIn(signal);
     try {
-      return await sendOnce(spec, signal);
+      return await sendOnce(spec, configWith(credential), signal);
     } catch (error) {
       if (!(error instanceof KubeApiError && error.status === 401)) throw error;
-      // client-node keeps a plugin's token until it expires; a new KubeConfig asks the plugin again.
+      forgetCredential(credential);
       const renewed = await loadContext({ ...target, context }, env).catch(() => null);
       if (renewed?.server !== server) throw error;
-      if (config === used) config = renewed.config;
-      dispatcher = null; // a client certificate may have been renewed
-      return sendOnce(spec, signal);
+      resolved = renewed;
+      loaded = null; // a certificate's file may have been renewed
+      return sendOnce(spec, configWith(await logIn(signal)), signal);
     }
   }
 
-  async function sendOnce(spec: KubeRequest, signal: AbortSignal): Promise<string> {
-    signal.throwIfAborted();
+  async function sendOnce(
+    spec: KubeRequest,
+    config: KubeConfig,
+    signal: AbortSignal,
+  ): Promise<string> {
     const deadline = AbortSignal.timeout(spec.timeoutMs ?? requestTimeoutMs);
     const ended = AbortSignal.any([signal, deadline]);
     const url = new URL(server + spec.path);
     for (const [name, value] of Object.entries(spec.query ?? {})) url.searchParams.set(name, value);
     try {
-      const auth = await beforeAbort(authenticate(config), ended);
-      dispatcher ??= auth.dispatcher ?? ownAgent;
+      const auth = await beforeAbort(authenticate(config, resolved), ended);
+      if (pool?.config !== config) {
+        pool?.dispatcher.close().catch(() => {}); // lets its requests finish
+        pool = { config, dispatcher: auth.dispatcher ?? new Agent() };
+      }
       const answer = await request(url, {
         method: spec.method,
         headers: {
@@ -143,12 +164,13 @@ export async function connectKube(
           ...auth.headers,
         },
         body: spec.body === undefined ? null : JSON.stringify(spec.body),
-        dispatcher,
+        dispatcher: pool.dispatcher,
         signal: ended,
       });
       const text = await answer.body.text();
       if (answer.statusCode >= 200 && answer.statusCode < 300) return text;
-      throw apiError(spec.what, answer.statusCode, text);
+      const retryAfterMs = Number(answer.headers['retry-after']) * 1000 || 0;
+      throw Object.assign(apiError(spec.what, answer.statusCode, text), { retryAfterMs });
     } catch (error) {
       if (signal.aborted) throw signal.reason;
       if (error instanceof InfrastructureError) throw error;
@@ -159,55 +181,38 @@ export async function connectKube(
   return {
     server,
     context,
-    get config() {
-      return config;
+    isInCluster,
+    config: {
+      getContextObject: (name) => (loaded?.config ?? configWith({})).getContextObject(name),
+      async applyToHTTPSOptions(options) {
+        await configWith(await credentialOf(resolved, closing.signal)).applyToHTTPSOptions(options);
+        Object.assign(options, { headers: { ...options.headers, ...impersonation(resolved) } });
+      },
     },
+    logIn,
     send,
     async sendPersistently(spec, signal) {
+      await logIn(signal).catch(() => {}); // outside the window; `send` reports a failure
       const endUs = systemClock.nowUs() + retryWindowMs * 1000;
       for (let pauseMs = 100; ; pauseMs = Math.min(pauseMs * 2, 1000)) {
         try {
           return await send(spec, signal);
         } catch (error) {
-          const late = systemClock.nowUs() + pauseMs * 1000 > endUs;
+          const waitMs = Math.max(pauseMs, error instanceof KubeApiError ? error.retryAfterMs : 0);
+          const late = systemClock.nowUs() + waitMs * 1000 > endUs;
           if (late || signal.aborted || !isTransient(error)) throw error;
+          await systemClock.sleep(waitMs, signal);
         }
-        await systemClock.sleep(pauseMs, signal);
       }
     },
     async close() {
-      await Promise.allSettled([ownAgent.destroy(), dispatcher?.destroy()]);
+      closing.abort(new InfrastructureError(`the connection to ${server} is closed`));
+      await pool?.dispatcher.destroy().catch(() => {});
     },
   };
 }
 
-interface Authentication {
-  readonly headers: Readonly<Record<string, string>>;
-  readonly dispatcher: Dispatcher | undefined;
-}
-
-/**
- * Gets the headers for this request from client-node, because tokens expire, and a dispatcher with
- * the TLS settings.
- */
-async function authenticate(config: KubeConfig): Promise<Authentication> {
-  const headers: Record<string, string> = {};
-  let dispatcher: Dispatcher | undefined;
-  const context = {
-    setHeaderParam: (name: string, value: string) => {
-      headers[name] = value;
-    },
-    setDispatcher: (given: Dispatcher) => {
-      dispatcher = given;
-    },
-  };
-  await config.applySecurityAuthentication(context as unknown as RequestContext).catch((cause) => {
-    throw credentialError(config.getCurrentUser(), cause);
-  });
-  return { headers, dispatcher };
-}
-
-/** client-node's exec plugins have no deadline, so this adds one. */
+/** Stops waiting for work that takes no signal. */
 export function beforeAbort<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const onAbort = () => reject(signal.reason);

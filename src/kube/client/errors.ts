@@ -18,6 +18,8 @@ export class KubeApiError extends InfrastructureError {
   readonly reason: string;
   /** The message of the Status object, without what we were trying to do. */
   readonly detail: string;
+  /** The wait that the answer's `Retry-After` asks for. */
+  readonly retryAfterMs: number = 0;
   constructor(
     what: string,
     status: number,

@@ -63,6 +63,7 @@ export async function execInPod(
   request: ExecRequest,
   signal: AbortSignal,
 ): Promise<ProcessResult> {
+  await connection.logIn(signal);
   const timeout = AbortSignal.timeout(request.timeoutMs);
   let wasAccepted = false;
   try {

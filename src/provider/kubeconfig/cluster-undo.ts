@@ -24,7 +24,8 @@ export async function onItsCluster(
 ): Promise<void> {
   let connection: KubeConnection | null = null;
   try {
-    connection = await connectKube({ kubeconfig, context });
+    connection = await connectKube({ kubeconfig, context, deploys: true });
+    await connection.logIn(signal);
     await carryOut(connection, AbortSignal.any([signal, AbortSignal.timeout(undoTimeoutMs)]));
   } catch (error) {
     signal.throwIfAborted();

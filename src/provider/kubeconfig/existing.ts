@@ -39,7 +39,7 @@ export async function readExisting(
   signal: AbortSignal,
 ): Promise<Existing> {
   const context = await allowedContext(options);
-  const connection = await connectKube({ kubeconfig: options.kubeconfig, context });
+  const connection = await connectKube({ kubeconfig: options.kubeconfig, context, deploys: true });
   try {
     const namespace =
       options.namespace ?? connection.config.getContextObject(context)?.namespace ?? 'default';

@@ -1,5 +1,6 @@
 import { demandRights, missingRights } from '../../kube/client/access.ts';
-import { connectKube, type KubeConnection, readKubeConfig } from '../../kube/client/connection.ts';
+import { connectKube, type KubeConnection } from '../../kube/client/connection.ts';
+import { contextNames, currentContext, readKubeconfigs } from '../../kube/client/kubeconfig.ts';
 import { listObjects, serverVersion } from '../../kube/client/read.ts';
 import { findResource } from '../../kube/client/resource.ts';
 import { ownImage } from '../../kube/images.ts';
@@ -69,9 +70,9 @@ interface RunUndo extends Undo {
  */
 export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiProvider> {
   const { namespace, runId, signal } = options;
-  const context = await allowedContext(options);
+  const context = await allowedContext(options, options.say ?? options.log);
   const target = { kubeconfig: options.kubeconfig, context };
-  const connection = await connectKube(target);
+  const connection = await connectKube({ ...target, deploys: true });
   try {
     const kubernetes = await serverVersion(connection, signal);
     const { applied, adopted, released } = options;
@@ -198,7 +199,7 @@ export async function undoKubeconfigRun(
   if (kind !== 'kubeconfig-run') {
     throw new InfrastructureError(`not a kubeconfig run: ${JSON.stringify(undo)}`);
   }
-  const connection = await connectKube({ kubeconfig, context });
+  const connection = await connectKube({ kubeconfig, context, deploys: true });
   try {
     await removeRun(connection, undo as RunUndo, say, signal);
   } finally {
@@ -208,20 +209,27 @@ export async function undoKubeconfigRun(
 
 export async function allowedContext(
   options: Pick<KubeconfigOptions, 'kubeconfig' | 'context' | 'allowContext'>,
+  say: (line: string) => void = () => {},
 ): Promise<string> {
-  const config = await readKubeConfig(options.kubeconfig);
-  const context = options.context ?? config.getCurrentContext();
-  const known = config.getContexts().map(({ name }) => name);
+  const files = readKubeconfigs(options.kubeconfig);
+  const context = options.context ?? currentContext(files, true);
+  const ofKubectl = options.context ?? currentContext(files);
+  const note =
+    context === ofKubectl
+      ? ''
+      : `a run takes context ${context} from the last file in KUBECONFIG, whereas kubectl takes ${ofKubectl}; choose one with --context`;
+  const known = contextNames(files);
   if (!known.includes(context)) {
     throw new UsageError(
-      `the kubeconfig has no context ${JSON.stringify(context)}; it has ${known.join(', ') || 'none'}`,
+      `the kubeconfig has no context ${JSON.stringify(context)}; it has ${known.join(', ') || 'none'}${note && `; ${note}`}`,
     );
   }
   if (options.allowContext !== context) {
     throw new UsageError(
-      `context ${context} is not allowed: pods will be deleted there; if that is what you want, add --allow-context ${context}${options.allowContext === null ? '' : ` (allowed is ${options.allowContext})`}`,
+      `context ${context} is not allowed: pods will be deleted there; if that is what you want, add --allow-context ${context}${options.allowContext === null ? '' : ` (allowed is ${options.allowContext})`}${note && `; ${note}`}`,
     );
   }
+  if (note) say(`note: ${note}`);
   return context;
 }
 

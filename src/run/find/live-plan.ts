@@ -39,7 +39,7 @@ export async function livePlan(
 ): Promise<readonly string[]> {
   if (setup.tls) return ['the servers use TLS, so their roles are detected only during the run'];
   const { kubeconfig, context } = plan.provider;
-  const connection = await connectKube({ kubeconfig, context });
+  const connection = await connectKube({ kubeconfig, context, deploys: true });
   try {
     const forwarding = rights('', 'pods/portforward', 'get', 'create');
     if ((await missingRights(connection, setup.namespace, forwarding, signal)).length > 0) {

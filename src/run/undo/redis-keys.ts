@@ -87,7 +87,7 @@ export async function undoKeys(
   const { kubeconfig, context, namespace, prefix } = undo;
   let connection: KubeConnection | null = null;
   try {
-    connection = await connectKube({ kubeconfig, context });
+    connection = await connectKube({ kubeconfig, context, deploys: true });
     const cluster = { connection, namespace, signal };
     await endOwnPods(cluster, undo.runId);
     await requireOwnObjects(cluster, undo.template);

@@ -38,7 +38,11 @@ async function askCluster(provider: Plan['provider'], signal: AbortSignal): Prom
   const { readCapabilities } = await import('../../kube/client/capabilities.ts');
   try {
     const context = await allowedContext(provider);
-    const connection = await connectKube({ kubeconfig: provider.kubeconfig, context });
+    const connection = await connectKube({
+      kubeconfig: provider.kubeconfig,
+      context,
+      deploys: true,
+    });
     return await readCapabilities(connection, signal).finally(() => connection.close());
   } catch (error) {
     signal.throwIfAborted();

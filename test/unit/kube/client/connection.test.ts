@@ -1,7 +1,8 @@
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { connectKube, type KubeConnection } from '../../../../src/kube/client/connection.ts';
 import { KubeApiError, KubeNetworkError } from '../../../../src/kube/client/errors.ts';
 import { listObjects } from '../../../../src/kube/client/read.ts';
+import { systemClock } from '../../../../src/platform/clock.ts';
 import { refuse, type Script, type ScriptedApi, scriptedApi } from './scripted-api.ts';
 
 /** Goal: every request ends by itself, and reads live through an API server's bad moments. */
@@ -90,4 +91,21 @@ test('a kind that neither we nor the cluster know is refused by name', async () 
   await open({ answer: (_, response) => response.end('{"items": []}') });
   await expect(listObjects(connection, 'ns', 'Pods', null, signal)).rejects.toThrow(/list Pods/);
   expect(api.seen).toEqual([expect.stringMatching(/^GET .*\/customresourcedefinitions\?/)]);
+});
+
+test.each([
+  ['7', [7000], 'ok'],
+  ['soon', [100], 'ok'],
+  ['3600', [], 429],
+])('Retry-After: %s leads to the pauses %j', async (asked, pausesMs, outcome) => {
+  const sleep = vi.spyOn(systemClock, 'sleep').mockResolvedValue();
+  onTestFinished(() => sleep.mockRestore());
+  await open({
+    answer: (_, response) =>
+      response.writeHead(api.seen.length > 1 ? 200 : 429, { 'retry-after': asked }).end('ok'),
+  });
+  expect(await connection.sendPersistently(read, signal).catch(({ status }) => status)).toBe(
+    outcome,
+  );
+  expect(sleep.mock.calls.map(([ms]) => ms)).toEqual(pausesMs);
 });

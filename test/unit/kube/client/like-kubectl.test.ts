@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { connectKube } from '../../../../src/kube/client/connection.ts';
 import { execInPod } from '../../../../src/kube/client/exec.ts';
 import { proxyFromEnvironment } from '../../../../src/kube/client/proxy.ts';
@@ -105,6 +105,91 @@ describe('a credential plugin', () => {
     expect(await connection.send(read, signal)).toBe('ok');
     await connection.send(read, signal);
     expect(tokens).toEqual([tokens[0], tokens[1], tokens[1]]);
+  });
+
+  const echo: Script = { answer: ({ headers }, response) => response.end(headers.authorization) };
+
+  function watchStderr() {
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    onTestFinished(() => void vi.restoreAllMocks());
+    return () => write.mock.calls.map(([text]) => text).join('');
+  }
+
+  /** Its prompt is its process id, and SIGUSR2 stands for the user's login. */
+  async function waitingLogin() {
+    const shown = watchStderr();
+    const deadlines = new Map<number, AbortController>();
+    vi.spyOn(AbortSignal, 'timeout').mockImplementation((ms) => {
+      const deadline = new AbortController();
+      deadlines.set(ms, deadline);
+      return deadline.signal;
+    });
+    const code = `const wait = setTimeout(() => {}, 60000);
+      process.on('SIGUSR2', () => { ${printsToken('"t"')}; clearTimeout(wait); });
+      process.stderr.write('code ' + process.pid)`;
+    const { connection } = await open(echo, plugin(code));
+    const answer = connection.sendPersistently(read, signal).catch(String);
+    await expect.poll(shown, { timeout: 20_000 }).toMatch(/^code \d+$/);
+    return { connection, answer, deadlines, pid: Number(shown().slice(5)) };
+  }
+  const ended = (pid: number) =>
+    vi.waitFor(() => expect(() => process.kill(pid, 0)).toThrow('ESRCH'), 20_000);
+
+  test("shows its prompt, and the request's deadline starts after the login", async () => {
+    const { answer, deadlines, pid } = await waitingLogin();
+    expect([...deadlines.keys()]).toEqual([300_000]);
+    process.kill(pid, 'SIGUSR2');
+    expect(await answer).toBe('Bearer t');
+    expect([...deadlines.keys()]).toEqual([300_000, 15_000]);
+  });
+
+  test('is killed and named at its own deadline', async () => {
+    const { answer, deadlines, pid } = await waitingLogin();
+    deadlines.get(300_000)?.abort();
+    expect(await answer).toMatch(/credential plugin .* gave no credential in 300 s$/);
+    await ended(pid);
+  });
+
+  test('ends with its connection', async () => {
+    const { connection, answer, pid } = await waitingLogin();
+    await connection.close();
+    expect(await answer).toContain('is closed');
+    await ended(pid);
+  });
+
+  test('starts once for all requests and connections, until its credential expires', async () => {
+    const expiry = '2999-01-01T00:00:00Z';
+    const { api } = await open(
+      echo,
+      plugin(printsToken(`crypto.randomUUID(), expirationTimestamp: "${expiry}"`)),
+    );
+    const token = async () => {
+      const connection = await connectKube({ kubeconfig: api.kubeconfig, context: null }, {});
+      return connection.send(read, signal).finally(() => connection.close());
+    };
+    const [first, second] = await Promise.all([token(), token()]);
+    expect([second, await token()]).toEqual([first, first]);
+    const now = vi.spyOn(Date, 'now').mockReturnValue(Date.parse(expiry));
+    onTestFinished(() => now.mockRestore());
+    expect(await token()).not.toBe(first);
+  });
+
+  test('that fails is started again only later, and its output is made safe for a log', async () => {
+    const shown = watchStderr();
+    const now = vi.spyOn(Date, 'now').mockReturnValue(0);
+    const { connection } = await open(
+      echo,
+      plugin('console.error("::error::password=hunter22"); process.exit(1)'),
+    );
+    for (const [atMs, starts] of [
+      [0, 1],
+      [1000, 1],
+      [60_000, 2],
+    ] as const) {
+      now.mockReturnValue(atMs);
+      await expect(connection.sendPersistently(read, signal)).rejects.toThrow('password=******');
+      expect(shown()).toBe('| ::error::password=******\n'.repeat(starts));
+    }
   });
 
   test('whose new token is refused too ends with the 401', async () => {
