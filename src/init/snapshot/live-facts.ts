@@ -1,8 +1,10 @@
 /** What a plan takes from the running Redis, because no manifest shows it. Pure. */
 
+import { containersIn } from '../../kube/resolved/containers.ts';
 import { containersOf } from '../../kube/resolved/pod.ts';
 import { driftOf } from '../../live/drift.ts';
-import type { LiveRedis } from '../../live/reading.ts';
+import type { LiveRedis, LiveServer } from '../../live/reading.ts';
+import { sum } from '../../model/collections.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { maxZones } from '../../model/kube/placement.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
@@ -73,6 +75,16 @@ function differences({ servers }: LiveRedis, objects: readonly KubeObject[]): re
   );
 }
 
+/** The connections from within a pod that has an injected sidecar, without the reader's own. */
+function proxiedConnections({ pod, workload, connections }: LiveServer): number {
+  const declared = containersIn(workload).map(({ name }) => name);
+  const isInjected = pod.containers.some(
+    ({ name, state }) => state === 'running' && !declared.includes(name),
+  );
+  if (!isInjected || typeof connections !== 'object') return 0;
+  return Math.max(0, sum(['127.0.0.1', '::1', ...pod.ips].map((ip) => connections[ip] ?? 0)) - 1);
+}
+
 function missingClients(
   { clients, servers }: LiveRedis,
   exported: readonly KubeObject[],
@@ -86,11 +98,20 @@ function missingClients(
         !covered.some(({ metadata }) => metadata.namespace === namespace && metadata.name === name),
     )
     .map(({ namespace, kind, name }) => `${kind} ${namespace}/${name}`);
+  const unnamed = sum([
+    ...clients.map((one) => (one.workload ? 0 : one.connections)),
+    ...servers.map(proxiedConnections),
+  ]);
   const isListed = servers.every(({ connections }) => typeof connections === 'object');
   return [
     ...(missing.length > 0
       ? [
           `these connected clients are not tested, because the snapshot has no route of theirs: ${missing.join(', ')}`,
+        ]
+      : []),
+    ...(unnamed > 0
+      ? [
+          `clients behind a mesh or outside the known pods may not be tested; their connections: ${unnamed}`,
         ]
       : []),
     ...(isListed

@@ -25,7 +25,7 @@ function server(name: string, role: string, settings: object | null = {}, cluste
     kind: 'data',
     workload: objects[0],
     container: 'main',
-    pod: { name },
+    pod: { name, containers: [] },
     view: { server: { replication: { role } } },
     ...(settings && {
       state: { settings, second: new Map([['cluster_enabled', cluster]]) },
@@ -74,6 +74,19 @@ test('the plan lists changed settings, unread servers and clients without a rout
     expect.stringMatching(/^replica-priority 0 is not tested.* 100; .* kv-1, kv-2$/),
     expect.stringMatching(/not tested.*Deployment front\/web$/),
     expect.stringContaining('not all connections'),
+  ]);
+});
+
+test.each([
+  ['main', 4],
+  ['injected', 9],
+])('the plan counts the connections without a name, in a pod with container %s', (name, count) => {
+  const pod = { ips: ['10.0.0.1'], containers: [{ name, state: 'running' }] };
+  const servers = [
+    { ...server('kv-0', 'master'), pod, connections: { '127.0.0.1': 3, '10.0.0.1': 3 } },
+  ];
+  expect(valuesOf({ servers, clients: [{ workload: null, connections: 4 }] }).assumes).toEqual([
+    expect.stringMatching(`behind a mesh.*: ${count}$`),
   ]);
 });
 
