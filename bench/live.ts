@@ -2,12 +2,43 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { defaultPauseMs } from '../src/live/read/read-cluster.ts';
+import { defaultPauseMs, readCluster } from '../src/live/read/read-cluster.ts';
+import { liveApi, objectIn, running } from '../test/support/live-api.ts';
 import { ownCli } from './beside-release.ts';
 import { compare, reportTarget } from './target.ts';
 
+/** On a mock API server. Each app has three pods, a Service, a ConfigMap and ten old ReplicaSets. */
+async function countRequests(): Promise<void> {
+  const apps = Array.from({ length: 2000 }, (_, at) => {
+    const [team, name] = [`team${at % 200}`, `app${at}`];
+    const own = running(team, name, { image: 'app:1' }, { kind: 'Deployment', replicas: 3 });
+    const spec = own[1]?.spec;
+    const owned = { ownerReferences: own[1]?.metadata.ownerReferences };
+    const old = Array.from({ length: 10 }, (_, age) =>
+      objectIn(team, 'ReplicaSet', `${name}-${age}`, { spec }, owned),
+    );
+    return [...own, ...old, ...['Service', 'ConfigMap'].map((kind) => objectIn(team, kind, name))];
+  });
+  const api = await liveApi([...apps.flat(), ...running('team7', 'kv', { image: 'redis:8.0' })]);
+  const request = { kubeconfig: api.kubeconfig, context: null, namespace: null, selector: null };
+  const { namespaces } = await readCluster(request, AbortSignal.timeout(300_000)).finally(
+    api.close,
+  );
+  if (namespaces.length !== 1) throw new Error(`found Redis in ${namespaces.length} namespaces`);
+  reportTarget(
+    `one Redis among 6,000 pods in 200 namespaces takes ${api.seen.length} requests`,
+    'at most a tenth of 1,225',
+    api.seen.length <= 122,
+  );
+}
+
+await countRequests();
+
 const [kubeconfig, image = 'redis:8.0'] = process.argv.slice(2);
-if (kubeconfig === undefined) throw new Error('name the kubeconfig of a test cluster');
+if (kubeconfig === undefined) {
+  console.log('for the other figures, name the kubeconfig of a test cluster');
+  process.exit();
+}
 const namespace = `rkc-bench-live-${process.pid}`;
 const [setups, serversEach] = [10, 3];
 

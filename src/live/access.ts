@@ -1,10 +1,11 @@
 /** How to get into a server, from what its own pod names. Pure. */
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { createSecureContext } from 'node:tls';
 import { containersOf } from '../kube/resolved/pod.ts';
 import { asList, asMap, changeAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { type TlsIdentity, tlsIdentity } from '../redis/tls.ts';
+import type { TlsIdentity } from '../redis/tls.ts';
 import { aclUsers, candidatesOf } from '../source/login/candidates.ts';
 import type { Passwords } from '../source/login/password.ts';
 import { likelyNumber } from '../source/server/likely.ts';
@@ -14,6 +15,8 @@ export interface Login {
   /** Null for the default user. */
   readonly user: string | null;
   readonly password: string;
+  /** From a flag, and not from the pod. */
+  readonly isGiven?: boolean;
 }
 
 export interface Access {
@@ -32,16 +35,19 @@ export function accessTo(
   given: Passwords,
 ): Access {
   const server = serverIn(pod, containersOf(objects, pod), { name, kind });
-  const secure = identities([...(server?.container.files.values() ?? [])].map(({ text }) => text));
   const isSecure = server !== null && likelyNumber(server, 'tls-port') === port;
+  const files = [...(server?.container.files.values() ?? [])].map(({ text }) => text);
+  const secure = identities(files, isSecure);
   const password = (kind === 'sentinel' ? given.sentinelPassword : null) ?? given.password;
   const users = new Set(kind === 'sentinel' ? [given.user, null] : [given.user]);
+  const first =
+    password === null ? [] : [...users].map((user) => ({ user, password, isGiven: true }));
+  const own = ownLogins(objects, pod, name, kind).filter(
+    (one) => one.password !== password || !users.has(one.user),
+  );
   return {
     transports: isSecure && secure.length > 0 ? secure : [null, ...secure],
-    logins:
-      password === null
-        ? ownLogins(objects, pod, name, kind)
-        : [...users].map((user) => ({ user, password })),
+    logins: [...first, ...own],
   };
 }
 
@@ -65,8 +71,8 @@ function ownLogins(
     .slice(0, maxLogins);
 }
 
-/** Trusts the certificates that the container mounts, and presents each one whose key it has. */
-function identities(files: readonly string[]): TlsIdentity[] {
+/** Trusts the mounted certificates, also without their root. Presents each that has a key, then none. */
+function identities(files: readonly string[], isSecure: boolean): TlsIdentity[] {
   const certificates = files.filter((text) => attempt(() => new X509Certificate(text)));
   const pairs = files
     .filter((text) => text.includes('PRIVATE KEY-----'))
@@ -75,9 +81,14 @@ function identities(files: readonly string[]): TlsIdentity[] {
         .filter((text) =>
           attempt(() => new X509Certificate(text).checkPrivateKey(createPrivateKey(key))),
         )
-        .map((certificate) => ({ certificate, key })),
+        .map((cert) => ({ cert, key })),
     );
-  return pairs.flatMap((pair) => attempt(() => tlsIdentity(certificates.join('\n'), pair)) ?? []);
+  // Nearly every pod mounts the cluster's CA, so a certificate alone is no sign of TLS.
+  if ((isSecure ? certificates : pairs).length === 0) return [];
+  const trust = { ca: certificates, allowPartialTrustChain: true };
+  return [...pairs, {}].flatMap(
+    (own) => attempt(() => ({ context: createSecureContext({ ...trust, ...own }) })) ?? [],
+  );
 }
 
 function attempt<T>(parse: () => T): T | null {

@@ -2,7 +2,7 @@
 
 import { sha256 } from '../platform/sha256.ts';
 import type { Reply } from '../redis/connection.ts';
-import type { ChangedSecret, DataState } from './reading.ts';
+import type { ChangedSecret, DataState, LiveServer } from './reading.ts';
 
 /**
  * What a Sentinel sends in one transaction to promote a replica (sentinelSendSlaveOf), each with the
@@ -14,6 +14,7 @@ const promotion: Readonly<Record<string, readonly string[]>> = {
   config: ['config|rewrite', '@admin', '@slow', '@dangerous'],
   client: ['client|kill', '@admin', '@slow', '@dangerous', '@connection'],
   exec: ['@slow', '@transaction'],
+  failover: ['@admin', '@slow', '@dangerous'],
 };
 
 export const promotionCommands: readonly string[] = Object.keys(promotion);
@@ -80,6 +81,36 @@ export function lackedCommands(
   );
   if (allowed.includes(null)) return null;
   return promotionCommands.filter((_, at) => !commands[at] || !allowed[at]);
+}
+
+/** A selector or a rule for a first argument may allow more, and a renamed command has other rules. */
+export function deniedCommands(
+  commands: Reply | undefined,
+  users: Reply | undefined,
+  watchers: readonly string[],
+): DataState['deniesCommands'] {
+  if (!Array.isArray(commands) || !Array.isArray(users) || watchers.length === 0) return [];
+  const plain = users.filter((line) => !/ \(| \+(slaveof|failover)\|/.test(String(line)));
+  return Object.entries(promotion).flatMap(([command, names], at) =>
+    commands[at] && watchers.every((user) => !mayRun([command, ...names], plain, [user]))
+      ? command
+      : [],
+  );
+}
+
+/** Only a Sentinel of Valkey 9.0.0 sends FAILOVER in every promotion, whatever the server's version. */
+export function withoutUnsentCommands(servers: readonly LiveServer[]): readonly LiveServer[] {
+  const sends = servers
+    .filter(({ kind, view, unread }) => kind === 'sentinel' && (view.sentinel || unread))
+    .map(({ view }) => view.sentinel?.version === 'valkey 9.0.0');
+  const bySome = (command: string) => command !== 'failover' || sends.includes(true);
+  const byAll = (command: string) => command !== 'failover' || !sends.includes(false);
+  return servers.map((server) => {
+    if (!server.state) return server;
+    const lacksCommands = server.state.lacksCommands?.filter(bySome) ?? null;
+    const deniesCommands = server.state.deniesCommands.filter(bySome).filter(byAll);
+    return { ...server, state: { ...server.state, lacksCommands, deniesCommands } };
+  });
 }
 
 /** Whether a Sentinel lets the others ask for its vote; null when it does not say. */

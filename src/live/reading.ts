@@ -84,6 +84,8 @@ export interface Asked {
   readonly view: NodeView;
   /** Why a running server could not be read. */
   readonly unread?: string;
+  /** Beside `unread`, when the server itself answered that it takes no client: `it has reached maxclients`. */
+  readonly turnsAway?: string;
   /** Connections by IP address, or why they were not listed. */
   readonly connections?: Readonly<Record<string, number>> | string;
   readonly state?: DataState;
@@ -105,6 +107,8 @@ export interface DataState {
   readonly watchedSinceMs?: number;
   /** Those of the commands that a Sentinel promotes with that it lacks or denies; null when it does not say. */
   readonly lacksCommands: readonly string[] | null;
+  /** Those of `lacksCommands` that its ACL provably denies to every Sentinel that is logged in. */
+  readonly deniesCommands: readonly string[];
   /** Its login at a master, with the password's SHA-256 or null for none; null when unknown. */
   readonly sends: { readonly user: string; readonly digest: string | null } | null;
   /** The SHA-256 of each user's passwords, or `any`. A user that is left out is unknown. */

@@ -1,8 +1,12 @@
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { PassThrough, type Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import WebSocket from 'ws';
+import { describeError } from '../../model/errors.ts';
+import { firstWords } from '../../model/text/text-ends.ts';
 import { beforeAbort, type KubeConnection } from './connection.ts';
+import { apiError } from './errors.ts';
 
 interface PodPort {
   readonly namespace: string;
@@ -37,6 +41,7 @@ const greetingBytes = 2;
  */
 const maxHandshakes = 4;
 const handshakeTimeoutMs = 30_000;
+const failed = 'the port-forward failed';
 
 /**
  * Listens on this host and passes every connection to the pod through the API server, as `kubectl
@@ -49,7 +54,7 @@ export async function forwardPort(
   to: PodPort | (() => Promise<PodPort>),
   signal: AbortSignal,
   onError: (error: Error) => void = () => {},
-): Promise<Forward> {
+): Promise<Forward & { isOpening(): boolean }> {
   const open = new Set<Socket>();
   const waiting: Client[] = [];
   let handshakes = 0;
@@ -60,9 +65,14 @@ export async function forwardPort(
       if (client === undefined) return;
       if (client.socket.destroyed) continue;
       handshakes++;
+      const fail = (error: Error) => {
+        if (!client.socket.destroyed) onError(error);
+        client.socket.destroy();
+      };
       Promise.resolve(typeof to === 'function' ? to() : to)
-        .then((pod) => passOn(connection, pod, client, signal, onError))
-        .catch(() => client.socket.destroy())
+        .then((pod) => passOn(connection, pod, client, signal, fail))
+        // A login plugin's error may quote its output.
+        .catch(() => fail(tunnelError('no pod or no credentials')))
         .finally(() => {
           handshakes--;
           openTunnels();
@@ -84,6 +94,7 @@ export async function forwardPort(
   return {
     host: '127.0.0.1',
     port: typeof address === 'object' && address ? address.port : 0,
+    isOpening: () => handshakes > 0,
     async [Symbol.asyncDispose]() {
       for (const socket of open) socket.destroy();
       await new Promise((resolve) => server.close(resolve));
@@ -97,7 +108,7 @@ async function passOn(
   to: PodPort,
   { socket, request }: Client,
   signal: AbortSignal,
-  onError: (error: Error) => void,
+  fail: (error: Error) => void,
 ): Promise<void> {
   const options: WebSocket.ClientOptions = {};
   await beforeAbort(connection.config.applyToHTTPSOptions(options), signal);
@@ -109,7 +120,10 @@ async function passOn(
   });
   const greeted = new Set<number>();
   socket.once('close', () => remote.terminate());
-  remote.on('error', onError).on('error', () => socket.destroy());
+  remote.on('error', (error) => fail(tunnelError(describeError(error))));
+  remote.on('unexpected-response', async (_, response) => {
+    fail(apiError(failed, response.statusCode ?? 0, await text(response).catch(() => '')));
+  });
   remote.on('close', () => socket.end());
   remote.on('open', () => {
     request.on('data', (data) => remote.send(Buffer.concat([Buffer.of(channel.data), data])));
@@ -121,12 +135,16 @@ async function passOn(
     greeted.add(from);
     if (data.length === 0) return;
     // Nobody listens on that port, or the pod is gone.
-    if (from !== channel.data) return void socket.destroy();
+    if (from !== channel.data) return fail(tunnelError(String(data)));
     if (socket.write(data)) return;
     remote.pause();
     socket.once('drain', () => remote.resume());
   });
   await new Promise((resolve) => remote.once('open', resolve).once('close', resolve));
+}
+
+function tunnelError(reason: string): Error {
+  return new Error(`${failed}: ${firstWords(reason.replace(/\s+/g, ' ').trim(), 1000)}`);
 }
 
 function forwardUrl(server: string, { namespace, pod, port }: PodPort): URL {

@@ -30,13 +30,17 @@ export async function listObjects(
   return listResource(connection, namespace, { ...resource, kind }, selector, signal);
 }
 
-/** Like `listObjects`, for a kind whose place in the API is known. A null namespace means all. */
+/**
+ * Like `listObjects`, for a kind whose place in the API is known. A null namespace means all.
+ * @param trim applied page by page, so that a long list is never in memory whole
+ */
 export async function listResource(
   connection: KubeConnection,
   namespace: string | null,
   resource: Resource & { readonly kind: string },
   selector: string | null,
   signal: AbortSignal,
+  trim: (object: KubeObject) => KubeObject = (object) => object,
 ): Promise<KubeObject[]> {
   const { kind } = resource;
   const namespaced = resource.namespaced && namespace !== null;
@@ -62,7 +66,7 @@ export async function listResource(
     };
     // The items of a list lack their type.
     for (const item of list.items ?? []) {
-      items.push({ ...item, apiVersion: resource.apiVersion, kind });
+      items.push(trim({ ...item, apiVersion: resource.apiVersion, kind }));
     }
     page = list.metadata?.continue;
   } while (page);

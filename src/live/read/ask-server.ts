@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { describeError, InfrastructureError } from '../../model/errors.ts';
 import type { NodeView } from '../../model/view.ts';
 import { systemClock } from '../../platform/clock.ts';
@@ -11,9 +12,11 @@ import type { Reply } from '../../redis/connection.ts';
 import { parseInfo } from '../../redis/info.ts';
 import { needlessPassword } from '../../redis/open-connection.ts';
 import { classify, isReplyError, serversWord } from '../../redis/outcome.ts';
+import { tlsProblemOf } from '../../redis/tls.ts';
 import type { Access, Login } from '../access.ts';
 import {
   acceptedPasswords,
+  deniedCommands,
   givesVote,
   lackedCommands,
   promotionCommands,
@@ -34,6 +37,8 @@ export interface AskOptions {
   /** Runs the first reading when its turn has come. The second is a single INFO. */
   inTurn<T>(read: () => Promise<T>): Promise<T>;
   readonly signal: AbortSignal;
+  /** Why the way to the server failed, if it did. */
+  readonly tunnelFailure?: () => string | undefined;
 }
 
 type Identity = Pick<NodeView, 'pod' | 'uid' | 'address' | 'kind'>;
@@ -41,19 +46,26 @@ type Identity = Pick<NodeView, 'pod' | 'uid' | 'address' | 'kind'>;
 /** The first reading as a whole may take this many timeouts. */
 const timeoutsPerServer = 3;
 
+export const refusedLogin = 'it refused the login (NOAUTH)';
+
+/** By a server's uid, a salted digest of the login that last worked. The oldest comes first. */
+const workingLogins = new Map<string, string>();
+const maxWorkingLogins = 5000;
+const salt = randomUUID();
+
 /** Reads a server or Sentinel. Throws only when the signal aborts. */
 export async function askServer(
   address: Address,
   identity: Identity,
   access: Access,
-  { timeoutMs, pauseMs, inTurn, signal }: AskOptions,
+  { timeoutMs, pauseMs, inTurn, signal, tunnelFailure }: AskOptions,
 ): Promise<Asked> {
   const end = new AbortController();
   const until = AbortSignal.any([signal, end.signal]);
   try {
     const { session, state, atUs, ...asked } = await inTurn(async () => {
       const deadline = setTimeout(() => end.abort(), timeoutsPerServer * timeoutMs);
-      return connectAndLogIn(address, access, timeoutMs, until)
+      return connectAndLogIn(address, identity.uid, access, timeoutMs, until)
         .then(async (session) => ({ session, ...(await firstReading(session, identity)) }))
         .finally(() => clearTimeout(deadline));
     });
@@ -64,49 +76,69 @@ export async function askServer(
     return { ...asked, state: { ...state, second, elapsedMs } };
   } catch (error) {
     signal.throwIfAborted();
-    const unread = end.signal.aborted ? 'it did not answer in time' : reasonOf(error);
-    return { view: { ...identity, status: 'unreachable', error: unread, server: null }, unread };
+    const silence = end.signal.aborted ? 'in time' : `(${classify(error, true).errorClass})`;
+    const unread = answerIn(error) ?? tunnelFailure?.() ?? `it did not answer ${silence}`;
+    const view: NodeView = { ...identity, status: 'unreachable', error: unread, server: null };
+    return { view, unread, ...(isFull(error) && { turnsAway: unread }) };
   } finally {
     end.abort();
   }
 }
 
+function isFull(error: unknown): boolean {
+  return serversWord(error)?.message.startsWith('ERR max number of clients') ?? false;
+}
+
 /** An error reply may quote the command with its password, so only its class is passed on. */
-function reasonOf(error: unknown): string {
+function answerIn(error: unknown): string | null {
+  if (isFull(error)) return 'it has reached maxclients';
   if (error instanceof InfrastructureError) return describeError(error);
   const word = serversWord(error);
   const { errorClass } = classify(word ?? error, true);
-  if (errorClass === 'NOAUTH') return 'it refused the login (NOAUTH)';
-  return word ? `it refused a command (${errorClass})` : `it did not answer (${errorClass})`;
+  if (errorClass === 'NOAUTH') return refusedLogin;
+  if (word) return `it refused a command (${errorClass})`;
+  return tlsProblemOf(errorClass) && `the TLS handshake failed (${errorClass})`;
 }
 
 /** The manifests may hide whether a port speaks TLS, so a closed connection leads to the next way. */
 async function connectAndLogIn(
   address: Address,
+  uid: string,
   { transports, logins }: Access,
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<Session> {
-  let failure: unknown;
+  const failures: unknown[] = [];
   for (const tls of transports) {
     try {
       const session = await openSession(address, tls, timeoutMs, signal);
-      await logIn(session, logins);
+      await logIn(session, uid, logins);
       return session;
     } catch (error) {
-      failure = error;
+      if (serversWord(error)) throw error;
+      failures.push(error);
     }
   }
-  throw failure;
+  throw failures.find(answerIn) ?? failures[0];
 }
 
 /** If every login is refused, the first command shows whether the server needs one. */
-async function logIn(session: Session, logins: readonly Login[]): Promise<void> {
-  for (const { user, password } of logins) {
+async function logIn(session: Session, uid: string, logins: readonly Login[]): Promise<void> {
+  const digest = ({ user, password }: Login) => sha256(JSON.stringify([salt, user, password]));
+  // A given login stays ahead, or one refusal would replace a restricted user for good.
+  const rank = (one: Login) =>
+    (one.isGiven ? 2 : 0) + Number(digest(one) === workingLogins.get(uid));
+  for (const { user, password } of logins.toSorted((a, b) => rank(b) - rank(a))) {
     const [reply] = await session.pipeline([user ? ['AUTH', user, password] : ['AUTH', password]]);
-    if (!isReplyError(reply) || needlessPassword.test(reply.message)) return;
+    if (isFull(reply)) throw reply;
+    if (isReplyError(reply) && !needlessPassword.test(reply.message)) continue;
+    workingLogins.delete(uid);
+    const [oldest = uid] = workingLogins.set(uid, digest({ user, password })).keys();
+    if (workingLogins.size > maxWorkingLogins) workingLogins.delete(oldest);
+    return;
   }
-  await session.pipeline([['PING']]);
+  const [reply] = await session.pipeline([['PING']]);
+  if (isFull(reply)) throw reply;
 }
 
 async function infoOf(session: Session): Promise<ReadonlyMap<string, string>> {
@@ -168,6 +200,7 @@ async function configuration(session: Session, watchers: readonly Watcher[]) {
         watchedSinceMs: Date.now() - Math.max(...watchers.map(({ ageMs }) => ageMs)),
       }),
     lacksCommands: lackedCommands(commands, users, usersOf(watchers)),
+    deniesCommands: deniedCommands(commands, users, usersOf(watchers)),
     sends:
       masterauth === undefined
         ? null

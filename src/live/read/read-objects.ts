@@ -21,10 +21,9 @@ export class ObjectReader {
   }
 
   /** @param namespace null for all */
-  async list(kind: string, namespace: string | null): Promise<KubeObject[]> {
+  list(kind: string, namespace: string | null, trim = withoutApplyMetadata): Promise<KubeObject[]> {
     const resource = { ...knownResource(kind), kind };
-    const listed = await listResource(this.connection, namespace, resource, null, this.#signal);
-    return listed.map(withoutApplyMetadata);
+    return listResource(this.connection, namespace, resource, null, this.#signal, trim);
   }
 
   /** Null where it is forbidden. */
@@ -68,7 +67,7 @@ export function changeOf({ metadata, data }: KubeObject): ChangedSecret[] {
 }
 
 /** `managedFields` and kubectl's annotation repeat the object, the latter with a Secret's values. */
-function withoutApplyMetadata(object: KubeObject): KubeObject {
+export function withoutApplyMetadata(object: KubeObject): KubeObject {
   const { managedFields: _, annotations, ...metadata } = object.metadata;
   const { 'kubectl.kubernetes.io/last-applied-configuration': _last, ...kept } = annotations ?? {};
   return { ...object, metadata: { ...metadata, ...(annotations && { annotations: kept }) } };

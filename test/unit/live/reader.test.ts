@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { lintLive } from '../../../src/api.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
@@ -7,36 +8,45 @@ import { lintObjects } from '../../../src/lint/findings.ts';
 import { lintText } from '../../../src/lint/text.ts';
 import { accessTo } from '../../../src/live/access.ts';
 import {
+  deniedCommands,
   givesVote,
   lackedCommands,
   promotionCommands,
   secretNewerThanLogin,
+  withoutUnsentCommands,
 } from '../../../src/live/acl.ts';
 import { askServer } from '../../../src/live/read/ask-server.ts';
 import { changeOf } from '../../../src/live/read/read-objects.ts';
 import { openSession } from '../../../src/live/read/session.ts';
-import type { DataState } from '../../../src/live/reading.ts';
+import type { DataState, LiveServer } from '../../../src/live/reading.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
+import { issueServingCertificate } from '../../../src/platform/certificates.ts';
 import { sha256 } from '../../../src/platform/sha256.ts';
 import { replyError } from '../../../src/redis/outcome.ts';
 import { RespReader } from '../../../src/redis/resp.ts';
+import { objectIn, running } from '../../support/live-api.ts';
 import { statefulSet } from './cluster.ts';
 
 const { signal } = new AbortController();
 
 /** A server on loopback that records each command. */
-async function listening(reply: (argv: readonly string[]) => string) {
+async function listening(reply: (argv: readonly string[]) => string, tls?: TlsOptions) {
   const received: string[] = [];
-  const server = createServer((socket) => {
+  const serve = (socket: Socket) => {
     const reader = new RespReader((argv) => {
       received.push((argv as string[]).join(' '));
       socket.write(reply(argv as string[]));
     });
     socket.on('data', (bytes: Buffer) => reader.read(bytes)).on('error', () => {});
-  });
+  };
+  const server = tls ? createTlsServer(tls, serve) : createServer(serve);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
-  return { received, address: { host: '127.0.0.1', port: (server.address() as AddressInfo).port } };
+  return {
+    server,
+    received,
+    address: { host: '127.0.0.1', port: (server.address() as AddressInfo).port },
+  };
 }
 
 test('a command that is not on the list never reaches the server', async () => {
@@ -55,6 +65,7 @@ test('a command that is not on the list never reaches the server', async () => {
 
 test.each([
   ['hangs', '', 50, /did not answer/],
+  ['is full', '-ERR max number of clients + cluster connections reached\r\n', 10_000, /maxclients/],
   ['refuses the login', '-NOAUTH no\r\n', 10_000, /^it refused the login \(NOAUTH\)$/],
   [
     'quotes the password',
@@ -100,19 +111,102 @@ describe('the logins for a server', () => {
     expect(loginsWith(null, null)).toEqual([{ user: null, password: 'of-redis' }]);
   });
 
-  test('are only the given one, where there is one', () => {
-    expect(loginsWith('reader', 'given')).toEqual([{ user: 'reader', password: 'given' }]);
+  test('begin with the given one', () => {
+    expect(loginsWith('reader', 'given')).toEqual([
+      { user: 'reader', password: 'given', isGiven: true },
+      { user: null, password: 'of-redis' },
+    ]);
+  });
+});
+
+describe('TLS', () => {
+  const issue = (validDays = 1) =>
+    issueServingCertificate(['kv'], [], { authority: 'root', validDays });
+  const [own, expired] = [issue(), issue(-1)];
+
+  function accessWith({ certificate, key }: typeof own) {
+    const container = {
+      image: 'redis:8.0',
+      args: ['--port', '0', '--tls-port', '6379'],
+      volumeMounts: [{ name: 'tls', mountPath: '/tls' }],
+    };
+    const [, pod] = running('shop', 'kv', container, {
+      volumes: [{ name: 'tls', secret: { secretName: 'tls' } }],
+    });
+    const secret = objectIn('shop', 'Secret', 'tls', { stringData: { certificate, key } });
+    const given = { user: null, password: 'given', sentinelPassword: null };
+    return accessTo([secret], pod as KubeObject, { name: 'main', kind: 'data', port: 6379 }, given);
+  }
+  const options = { timeoutMs: 10_000, pauseMs: 0, inTurn: <T>(read: () => T) => read(), signal };
+  const identity = { pod: 'a', uid: 'a', address: '' };
+
+  test.each([
+    ['is mounted without its root', own, own, true],
+    ['is not the mounted one', own, issue(), false],
+    ['has expired', expired, expired, false],
+  ])(
+    "a server's certificate that %s",
+    async (_, mounted, { certificate: cert, key }, isTrusted) => {
+      const { address, received } = await listening(() => '-NOAUTH no\r\n', { cert, key });
+      const { unread } = await askServer(address, identity, accessWith(mounted), options);
+      expect(unread).toMatch(isTrusted ? 'NOAUTH' : 'the TLS handshake failed');
+      expect(received.includes('AUTH given')).toBe(isTrusted);
+    },
+  );
+
+  test('a server that refuses its own certificate from a client is asked without one', async () => {
+    const tls = {
+      cert: own.certificate,
+      key: own.key,
+      requestCert: true,
+      rejectUnauthorized: false,
+    };
+    const { address, received, server } = await listening(() => '-NOAUTH no\r\n', tls);
+    server.on('secureConnection', (socket) => socket.getPeerX509Certificate() && socket.destroy());
+    await askServer(address, identity, accessWith(own), options);
+    expect(received).toContain('AUTH given');
   });
 });
 
 const known = promotionCommands.map((name) => [name]);
 
 test.each([
+  ["the Sentinels' user", known, '-config', ['s'], ['config']],
+  ['one of their two users', known, '-config', ['s', 'default'], []],
+  ['a user as whom no Sentinel is logged in', known, '-config', [], []],
+  ['a user with a selector', known, '-config (~* -@all +config)', ['s'], []],
+  ['a renamed command', known.map(() => null), '-config', ['s'], []],
+])(
+  'the commands that are provably denied by a rule for %s',
+  (_, commands, rule, watchers, denied) => {
+    const users = ['user default on +@all', `user s on +@all ${rule}`];
+    expect(deniedCommands(commands, users, watchers)).toEqual(denied);
+  },
+);
+
+test.each([
+  [['valkey 9.0.0'], ['failover'], ['failover']],
+  [['valkey 9.0.0', 'valkey 9.0.1'], ['failover'], []],
+  [['valkey 8.1.0', 'valkey 9.0.1', '9.0.0'], [], []],
+  [[], [], []],
+])('whether Sentinels of %j need FAILOVER', (versions, lacksCommands, deniesCommands) => {
+  const servers = [
+    { kind: 'data', state: { lacksCommands: ['failover'], deniesCommands: ['failover'] } },
+    ...versions.map((version) => ({ kind: 'sentinel', view: { sentinel: { version } } })),
+  ] as unknown as LiveServer[];
+  expect(withoutUnsentCommands(servers)[0]?.state).toEqual({ lacksCommands, deniesCommands });
+});
+
+test.each([
   [known, ['user default on nopass +@all'], []],
-  [known, ['user default on -@all +multi +slaveof +exec +config|rewrite +client|kill'], []],
+  [
+    known,
+    ['user default on -@all +multi +slaveof +exec +config|rewrite +client|kill'],
+    ['failover'],
+  ],
   [known, ['user default on +@all', 'user app on -@all +get'], []],
   [known, replyError('ERR unknown command'), []],
-  [known, ['user default on +@all -@dangerous +client'], ['slaveof', 'config']],
+  [known, ['user default on +@all -@dangerous +client'], ['slaveof', 'config', 'failover']],
   [known.map((one) => (one[0] === 'config' ? null : one)), ['user default on +@all'], ['config']],
   [known, replyError('NOPERM'), null],
 ])("the Sentinels' commands that a server lacks, case %#", (commands, users, lacked) => {
