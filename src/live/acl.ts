@@ -98,15 +98,16 @@ export function deniedCommands(
   );
 }
 
-/** Only a Sentinel of Valkey 9.0.0 sends FAILOVER in every promotion, whatever the server's version. */
+/** Only a Sentinel of Valkey 9.0.0 sends FAILOVER in every promotion, to servers from 6.2 on. */
 export function withoutUnsentCommands(servers: readonly LiveServer[]): readonly LiveServer[] {
   const sends = servers
     .filter(({ kind, view, unread }) => kind === 'sentinel' && (view.sentinel || unread))
     .map(({ view }) => view.sentinel?.version === 'valkey 9.0.0');
-  const bySome = (command: string) => command !== 'failover' || sends.includes(true);
   const byAll = (command: string) => command !== 'failover' || !sends.includes(false);
   return servers.map((server) => {
     if (!server.state) return server;
+    const isSent = sends.includes(true) && server.state.first.has('master_failover_state');
+    const bySome = (command: string) => command !== 'failover' || isSent;
     const lacksCommands = server.state.lacksCommands?.filter(bySome) ?? null;
     const deniesCommands = server.state.deniesCommands.filter(bySome).filter(byAll);
     return { ...server, state: { ...server.state, lacksCommands, deniesCommands } };

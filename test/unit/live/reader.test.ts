@@ -190,11 +190,16 @@ test.each([
   [['valkey 8.1.0', 'valkey 9.0.1', '9.0.0'], [], []],
   [[], [], []],
 ])('whether Sentinels of %j need FAILOVER', (versions, lacksCommands, deniesCommands) => {
+  const first = new Map([['master_failover_state', 'no-failover']]);
   const servers = [
-    { kind: 'data', state: { lacksCommands: ['failover'], deniesCommands: ['failover'] } },
+    { kind: 'data', state: { first, lacksCommands: ['failover'], deniesCommands: ['failover'] } },
     ...versions.map((version) => ({ kind: 'sentinel', view: { sentinel: { version } } })),
   ] as unknown as LiveServer[];
-  expect(withoutUnsentCommands(servers)[0]?.state).toEqual({ lacksCommands, deniesCommands });
+  expect(withoutUnsentCommands(servers)[0]?.state).toEqual({
+    first,
+    lacksCommands,
+    deniesCommands,
+  });
 });
 
 test.each([
