@@ -4,6 +4,9 @@ import { sha256 } from '../platform/sha256.ts';
 import type { Reply } from '../redis/connection.ts';
 import type { ChangedSecret, DataState, LiveServer } from './reading.ts';
 
+/** FAILOVER ABORT, which only some Sentinels send. */
+const abortCommand = 'failover';
+
 /**
  * What a Sentinel sends in one transaction to promote a replica (sentinelSendSlaveOf), each with the
  * other names by which an ACL rule covers the command. One refusal aborts the transaction.
@@ -14,7 +17,7 @@ const promotion: Readonly<Record<string, readonly string[]>> = {
   config: ['config|rewrite', '@admin', '@slow', '@dangerous'],
   client: ['client|kill', '@admin', '@slow', '@dangerous', '@connection'],
   exec: ['@slow', '@transaction'],
-  failover: ['@admin', '@slow', '@dangerous'],
+  [abortCommand]: ['@admin', '@slow', '@dangerous'],
 };
 
 export const promotionCommands: readonly string[] = Object.keys(promotion);
@@ -103,11 +106,11 @@ export function withoutUnsentCommands(servers: readonly LiveServer[]): readonly 
   const sends = servers
     .filter(({ kind, view, unread }) => kind === 'sentinel' && (view.sentinel || unread))
     .map(({ view }) => view.sentinel?.version === 'valkey 9.0.0');
-  const byAll = (command: string) => command !== 'failover' || !sends.includes(false);
+  const byAll = (command: string) => command !== abortCommand || !sends.includes(false);
   return servers.map((server) => {
     if (!server.state) return server;
     const isSent = sends.includes(true) && server.state.first.has('master_failover_state');
-    const bySome = (command: string) => command !== 'failover' || isSent;
+    const bySome = (command: string) => command !== abortCommand || isSent;
     const lacksCommands = server.state.lacksCommands?.filter(bySome) ?? null;
     const deniesCommands = server.state.deniesCommands.filter(bySome).filter(byAll);
     return { ...server, state: { ...server.state, lacksCommands, deniesCommands } };

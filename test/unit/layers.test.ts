@@ -240,6 +240,8 @@ test('fault-specific logic stays in the fault’s file: no other layer tests its
           .filter((name) => !(name === 'scale' && file.includes('/kube-api/')))
           // Redis has a setting maxmemory
           .filter((name) => !(name === 'maxmemory' && readsMaxmemory.test(file)))
+          // Redis has a command FAILOVER
+          .filter((name) => !(name === 'failover' && file === 'live/acl.ts'))
           // Helm has a command upgrade
           .filter(
             (name) =>
