@@ -15,8 +15,6 @@ export interface Login {
   /** Null for the default user. */
   readonly user: string | null;
   readonly password: string;
-  /** From a flag, and not from the pod. */
-  readonly isGiven?: boolean;
 }
 
 export interface Access {
@@ -40,14 +38,13 @@ export function accessTo(
   const secure = identities(files, isSecure);
   const password = (kind === 'sentinel' ? given.sentinelPassword : null) ?? given.password;
   const users = new Set(kind === 'sentinel' ? [given.user, null] : [given.user]);
-  const first =
-    password === null ? [] : [...users].map((user) => ({ user, password, isGiven: true }));
-  const own = ownLogins(objects, pod, name, kind).filter(
-    (one) => one.password !== password || !users.has(one.user),
-  );
   return {
     transports: isSecure && secure.length > 0 ? secure : [null, ...secure],
-    logins: [...first, ...own],
+    // Whoever names a restricted user must never get the pod's full login.
+    logins:
+      password === null
+        ? ownLogins(objects, pod, name, kind)
+        : [...users].map((user) => ({ user, password })),
   };
 }
 

@@ -120,7 +120,10 @@ export function withoutUnsentCommands(servers: readonly LiveServer[]): readonly 
 /** Whether a Sentinel lets the others ask for its vote; null when it does not say. */
 export function givesVote(users: Reply | undefined, watchers: readonly string[]): boolean | null {
   const names = ['sentinel', 'sentinel|is-master-down-by-addr', '@admin', '@slow', '@dangerous'];
-  return mayRun(names, users, watchers);
+  // Without the Sentinels' logins, the user who is denied may be somebody else.
+  const isDenied =
+    watchers.length > 0 && watchers.every((user) => mayRun(names, users, [user]) === false);
+  return isDenied ? false : mayRun(names, users, watchers) || null;
 }
 
 /**

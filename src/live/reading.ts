@@ -8,6 +8,8 @@ import type { ServerAnswers } from './read/read-profile.ts';
 
 export interface LiveCluster {
   readonly context: string;
+  /** Whether a pod's service account was used, whose context no kubeconfig has. */
+  readonly isInCluster: boolean;
   /** The namespaces that have a Redis. */
   readonly namespaces: readonly LiveNamespace[];
   /** The namespaces that could not be read. */

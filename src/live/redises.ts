@@ -17,7 +17,6 @@ import { selectorOf } from '../source/parts/setup-selector.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import { memoryLimitBytes } from '../source/server/facts.ts';
 import { recognise } from '../topology/catalogue.ts';
-import { lineAddress } from '../topology/cluster/snapshot.ts';
 import { isName } from '../topology/host.ts';
 import { advance, answersIn, emptyWorld, isLasting, type WorldState } from '../topology/state.ts';
 import { masterServicesOf } from './master-services.ts';
@@ -200,7 +199,7 @@ function announcements(
     const reached = answersIn(world)
       .servers.flatMap((peer) => (peer === server ? [] : peer.nodes))
       .filter(({ id, linkState }) => id === server.myId && linkState === 'connected')
-      .map(lineAddress);
+      .map(({ ip, port }) => `${ip}:${port}`);
     return topology.announced.addresses(world, uid).flatMap((announced): AnnouncedEvent[] => {
       const host = announced.slice(0, announced.lastIndexOf(':'));
       const isOwn = [name, ...hosts].some((one) => one === host || one === host.split('.')[0]);

@@ -164,6 +164,8 @@ export interface Topology {
   /** All violations at one instant. */
   violations(world: WorldState, expectation: Expectation): CheckViolation[];
   shards(world: WorldState): readonly Shard[];
+  /** Also the shards whose master gave no answer, according to the others. */
+  reportedShards(world: WorldState): readonly ReportedShard[];
 
   /** A key that starts with the prefix and belongs to the shard. */
   keyFor(prefix: string, shard: string): string;
@@ -266,4 +268,18 @@ export interface Topology {
     observation: FaultObservation,
     snapshots: readonly SnapshotEvent[],
   ): readonly string[];
+}
+
+export interface ReportedShard {
+  /** The master's node id in a Redis Cluster, and else the Sentinels' name for the master. */
+  readonly key: string;
+  /** `the master of slots 0-5460`, `the master of mymaster`. */
+  readonly role: string;
+  /** The master's pod, or its address if that leads to no pod. */
+  readonly name: string;
+  readonly masterUid: string | null;
+  /** Whether the voters have agreed that the master is down. */
+  readonly hasFailed: boolean;
+  /** The pods of the replicas that answered. */
+  readonly replicaUids: readonly string[];
 }

@@ -3,7 +3,7 @@ import type { CommandTimes } from '../../model/event/profile.ts';
 import { quantity } from '../../model/text/quantity.ts';
 import { shell } from '../../model/verdict/fix.ts';
 import { isSlowByItself } from '../../redis/slow-commands.ts';
-import { type OpenSlot, openSlots } from '../../topology/cluster/open-slots.ts';
+import { type OpenSlot, openSlots } from '../../topology/open-slots.ts';
 import { atSetting } from '../fixes/advice.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import type { Occurrence, WarningEntry } from './warning.ts';

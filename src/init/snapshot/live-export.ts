@@ -61,8 +61,7 @@ export async function exportLive(
     throw new InfrastructureError(
       `init: cannot read the namespace ${namespace}: ${unread[0].reason}`,
     );
-  const { exported = [], redises: all = [] } = namespaces[0] ?? {};
-  const redises = all.filter(({ servers }) => servers.length > 0);
+  const { exported = [], redises = [] } = namespaces[0] ?? {};
   const [redis, another] = redises;
   if (another) throw severalSetups(redises.map((one) => selectorAdvice(one.selector)));
   if (!redis) {

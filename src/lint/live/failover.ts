@@ -9,7 +9,6 @@ import { majorityOf, votesNeeded } from '../../model/server-facts.ts';
 import { quantity } from '../../model/text/quantity.ts';
 import type { SentinelMaster } from '../../model/view.ts';
 import { promotionCandidates } from '../../redis/promotion-bars.ts';
-import { parseRanges } from '../../topology/cluster/slot-ranges.ts';
 import { answersIn, type CheckViolation } from '../../topology/state.ts';
 import { violationText } from '../../topology/violation-text/violation-text.ts';
 import type { Failover } from '../result.ts';
@@ -190,7 +189,7 @@ function mayRefuse({ pod, state, changedSecret }: LiveServer): string | null {
 function masterVotes({ world }: LiveRedis, { key, name, master }: LiveShard): Failover | null {
   const witnesses = master?.view.server ? [master.view.server] : answersIn(world).servers;
   const [best] = witnesses
-    .map(({ nodes }) => nodes.filter(({ slots }) => parseRanges(slots).length > 0))
+    .map(({ nodes }) => nodes.filter(({ slots }) => slots.some((field) => !field.startsWith('['))))
     .map((all) => ({
       all: all.length,
       voters: all.filter((one) => one.id !== key && isUp(one)).length,
@@ -233,7 +232,10 @@ function sentinelVotes(redis: LiveRedis, { key, name, master }: LiveShard): Fail
     denying[0] ??
     watchers.find(({ server: { givesVote } }) => givesVote === false || givesVote === null);
   if (mute && needs > 1) {
-    const what = mute.server.givesVote === null ? 'refused ACL LIST, so it may deny' : 'denies';
+    const what =
+      mute.server.givesVote === null
+        ? 'refused ACL LIST or has a restricted user, so it may deny'
+        : 'denies';
     // A candidate's vote for itself takes no command.
     const answer = left.length - denying.length + 1 < needs ? no : unread;
     return answer(

@@ -40,13 +40,16 @@ export async function judgeCluster(
   stateOnly = false,
 ): Promise<LiveResult> {
   const { context } = cluster;
-  const login = {
+  const isUsable = (source: LiveRequest['auth']) => !cluster.isInCluster || source?.kind !== 'env';
+  // A command that a pod prints runs on another machine, without the pod's context and variables.
+  const login = [named.auth, named.sentinelAuth].every(isUsable) && {
     auth: sourceText(named.auth),
     'auth-user': named.authUser,
     'sentinel-auth': sourceText(named.sentinelAuth),
   };
+  const target = !cluster.isInCluster && { kubeconfig: named.kubeconfig, context };
   const command: Command = (name, namespace, selector) =>
-    Object.entries({ kubeconfig: named.kubeconfig, context, namespace, selector, ...login }).reduce(
+    Object.entries({ ...target, namespace, selector, ...login }).reduce(
       (line, [flag, value]) => (value ? `${line} --${flag} ${shellWord(value)}` : line),
       `redis-k8s-chaos ${name} --live`,
     );

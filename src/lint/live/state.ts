@@ -4,13 +4,15 @@ import type { LiveRedis, LiveServer } from '../../live/reading.ts';
 import { majorityOf } from '../../model/server-facts.ts';
 import { firstFew } from '../../model/text/quantity.ts';
 import type { SentinelMaster } from '../../model/view.ts';
+import { authorityOf } from '../../redis/address.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
-import { hostText } from '../../topology/replication/snapshot.ts';
 import { answersIn, type CheckViolation } from '../../topology/state.ts';
 import type { Topology } from '../../topology/topology.ts';
 import type { LiveRow } from '../result.ts';
 
 type Peer = SentinelMaster['sentinels'][number];
+
+const addressOf = ({ ip, port }: Peer): string => authorityOf({ host: ip, port });
 
 export function layoutName({ servers }: LiveRedis): LiveRow['topology'] {
   if (servers.some(({ view }) => view.server?.clusterEnabled)) return 'cluster';
@@ -64,7 +66,7 @@ export function isRead({ view }: LiveServer): boolean {
   return view.status === 'ok';
 }
 
-export function isAt({ pod }: LiveServer, { ip }: { readonly ip: string }): boolean {
+function isAt({ pod }: LiveServer, { ip }: { readonly ip: string }): boolean {
   return pod.ips.includes(ip) || pod.name === ip.split('.')[0];
 }
 
@@ -135,7 +137,7 @@ export function foreignSentinels(
   const strangers = strangeSentinels(redis);
   // A chart may give the same ids in each namespace, so only an id that is not our own counts.
   const isListed = ({ view }: LiveServer) =>
-    listed.some((entry) => hostText(entry) === view.address) ||
+    listed.some((entry) => addressOf(entry) === view.address) ||
     strangers.some(({ runId }) => runId === view.sentinel?.myId);
   return all.flatMap((of) => {
     const pods = of === redis ? [] : serversOf(of, 'sentinel').filter(isListed);
@@ -158,7 +160,7 @@ export function gapIn(redis: LiveRedis): string | null {
   if (data.length === 0) return 'none of its data servers runs in this namespace';
   const [peer] = strangeSentinels(redis);
   if (peer || (sentinels.length === 0 && servers.some(({ state }) => state?.isWatched))) {
-    return `a Sentinel${peer ? ` at ${hostText(peer)}` : ''} watches it that was not found among its pods`;
+    return `a Sentinel${peer ? ` at ${addressOf(peer)}` : ''} watches it that was not found among its pods`;
   }
   const ids = new Set(data.map(({ myId }) => myId));
   const stranger = data

@@ -1,7 +1,7 @@
 /** The rules that report what a run's checks find in the present state. Pure. */
 
 import type { LiveRedis } from '../../live/reading.ts';
-import { openSlots } from '../../topology/cluster/open-slots.ts';
+import { openSlots } from '../../topology/open-slots.ts';
 import { answersIn, type CheckViolation } from '../../topology/state.ts';
 import { violationText } from '../../topology/violation-text/violation-text.ts';
 import type { LiveRule } from '../rule.ts';

@@ -125,9 +125,7 @@ async function connectAndLogIn(
 /** If every login is refused, the first command shows whether the server needs one. */
 async function logIn(session: Session, uid: string, logins: readonly Login[]): Promise<void> {
   const digest = ({ user, password }: Login) => sha256(JSON.stringify([salt, user, password]));
-  // A given login stays ahead, or one refusal would replace a restricted user for good.
-  const rank = (one: Login) =>
-    (one.isGiven ? 2 : 0) + Number(digest(one) === workingLogins.get(uid));
+  const rank = (one: Login) => Number(digest(one) === workingLogins.get(uid));
   for (const { user, password } of logins.toSorted((a, b) => rank(b) - rank(a))) {
     const [reply] = await session.pipeline([user ? ['AUTH', user, password] : ['AUTH', password]]);
     if (isFull(reply)) throw reply;

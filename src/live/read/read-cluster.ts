@@ -106,6 +106,7 @@ export async function readCluster(request: LiveRequest, caller: AbortSignal): Pr
       notes.add(`these rights are missing to read the servers' state: ${lacking}`);
     return {
       context: connection.context,
+      isInCluster: connection.isInCluster,
       namespaces,
       unread: results.flatMap((one) => (one && 'reason' in one ? one : [])),
       notes: [...notes],
@@ -194,6 +195,7 @@ async function readServer(
     const error = 'its container does not run';
     return { ...server, view: { ...identity, status: 'unreachable', error, server: null } };
   }
+  await reader.connection.logIn(asking.signal);
   let failure: string | undefined;
   const to = { namespace, pod: pod.name, port };
   await using forward = await forwardPort(reader.connection, to, asking.signal, (error) => {

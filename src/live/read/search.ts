@@ -1,29 +1,18 @@
 /** Finds the namespaces that may have a Redis, with few requests. */
 
 import { asGiven, existingKinds } from '../../kube/existing-objects.ts';
-import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { referencesTo } from '../../source/login/secret-references.ts';
-import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { serversIn } from '../redises.ts';
 import { declaredIn, type ObjectReader, withoutApplyMetadata } from './read-objects.ts';
 
-/** The servers' pods among a namespace's objects, and the servers' workloads that want pods. */
+/** The servers' pods among a namespace's objects, also those that a workload wants and lacks. */
 export function serverObjects(
   listed: readonly KubeObject[],
   selector: string | null,
 ): readonly KubeObject[] {
-  const objects = declaredIn(listed);
-  const { redis, sentinels } = serverWorkloads(objects, selector);
-  const uids = new Set([...redis, ...sentinels].map(({ metadata }) => metadata.uid));
-  if (uids.size === 0) return [];
-  const wanting = listed
-    .filter(({ kind, metadata }) => kind !== 'Pod' && uids.has(metadata.uid))
-    .filter(
-      ({ spec, status }) => (asMap(spec).replicas ?? asMap(status).desiredNumberScheduled) !== 0,
-    );
   const pods = listed.filter(({ kind }) => kind === 'Pod');
-  return [...serversIn(objects, pods, selector).map(({ object }) => object), ...wanting];
+  return serversIn(declaredIn(listed), pods, selector).map(({ object }) => object);
 }
 
 /** The pods that may be read, because clients are anywhere. `allowed` is null where all may be. */

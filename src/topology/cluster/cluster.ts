@@ -18,7 +18,7 @@ import type { FaultObservation, Formed, Settings, Timing, Topology } from '../to
 import { foreignAddresses } from './announced.ts';
 import { clusterChecks } from './checks.ts';
 import { disksUnread, withAddressNote, withDisk, withStaleAddressRisk } from './disk.ts';
-import { expectationOf, shardsOf } from './expectation.ts';
+import { expectationOf, reportedShards, shardsOf } from './expectation.ts';
 import { violations } from './invariants.ts';
 import {
   clusterTargets,
@@ -51,6 +51,7 @@ export const clusterTopology: Topology = {
   expect: expectationOf,
   violations,
   shards: shardsOf,
+  reportedShards,
 
   keyFor: (prefix, shard) => keyForRange(prefix, rangesOf(shard)),
   covers: (shard, key, slot = keySlot(keyOfCounter(key))) => contains(rangesOf(shard), slot),

@@ -1,8 +1,8 @@
 import type { WorldState } from '../state.ts';
 import { ownerText } from '../successor.ts';
-import type { Expectation, Shard } from '../topology.ts';
+import type { Expectation, ReportedShard, Shard } from '../topology.ts';
 import { countInSync } from './replication.ts';
-import { parseRanges, shardName } from './slot-ranges.ts';
+import { formatRanges, parseRanges, shardName } from './slot-ranges.ts';
 import { clusterSnapshot } from './snapshot.ts';
 
 /** Taken right before a fault, when the set-up is known to be healthy. */
@@ -40,4 +40,25 @@ export function shardsOf(world: WorldState): readonly Shard[] {
     });
   }
   return shards.sort((a, b) => a.first - b.first).map(({ first: _, ...shard }) => shard);
+}
+
+export function reportedShards(world: WorldState): readonly ReportedShard[] {
+  const { seen, unseen } = clusterSnapshot(world, null);
+  const all = seen.flatMap(({ server }) => server.nodes);
+  return [...Map.groupBy(all, ({ id }) => id)].flatMap(([key, lines]) => {
+    const own = seen.find(({ id }) => id === key);
+    // A node knows its own slots best. Otherwise one peer that has seen the node lose them decides.
+    const line = own?.myself ?? lines.find(({ slots }) => slots.length === 0) ?? lines[0];
+    const slots = parseRanges(line?.slots ?? []);
+    if (!line || slots.length === 0) return [];
+    const master = (own ?? unseen.find(({ pod }) => pod.ips.includes(line.ip)))?.pod;
+    return {
+      key,
+      role: `the master of slots ${formatRanges(slots)}`,
+      name: master?.name ?? (line.ip || key),
+      masterUid: master?.uid ?? null,
+      hasFailed: lines.some(({ flags }) => flags.includes('fail')),
+      replicaUids: seen.flatMap(({ pod, myself }) => (myself?.masterId === key ? pod.uid : [])),
+    };
+  });
 }

@@ -12,6 +12,7 @@ import {
   expectationOf,
   masterNameOfKey,
   ownersOf,
+  reportedShards,
   seedsOf,
   shardsOf,
   targetsOf,
@@ -34,6 +35,7 @@ const replication = {
   expect: expectationOf,
   violations,
   shards: shardsOf,
+  reportedShards,
 
   keyFor: keyOfMaster,
   // A key that is not ours may belong to any master.

@@ -4,9 +4,10 @@ import type { SentinelMaster } from '../../model/view.ts';
 import { masterNameOf } from '../../redis/master-name.ts';
 import { serverName, type WorldState } from '../state.ts';
 import { ownerText } from '../successor.ts';
-import type { Expectation, Owner, Shard } from '../topology.ts';
+import type { Expectation, Owner, ReportedShard, Shard } from '../topology.ts';
 import {
   hostText,
+  masterOf,
   type ObservedServer,
   type ReplicationSnapshot,
   replicationSnapshot,
@@ -102,6 +103,32 @@ function shardsIn(snapshot: ReplicationSnapshot): readonly Shard[] {
     });
   }
   return [...shards.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** Each master that answered, and for every other name the one that most Sentinels give. */
+export function reportedShards(world: WorldState): readonly ReportedShard[] {
+  const snapshot = replicationSnapshot(world, null);
+  const seen = masterGroups(snapshot).map(
+    ({ name, master: { pod } }): ReportedMaster => ({
+      name,
+      who: pod.name,
+      podUid: pod.uid,
+      by: [],
+    }),
+  );
+  const all = [...seen, ...reportedMasters(snapshot)];
+  return all
+    .filter(({ name }, at) => at < seen.length || all.findIndex((one) => one.name === name) === at)
+    .map(({ name, who, podUid, by }) => ({
+      key: name,
+      role: `the master of ${name}`,
+      name: who,
+      masterUid: podUid,
+      hasFailed: by.some(({ entry }) => entry.flags.includes('o_down')),
+      replicaUids: snapshot.replicas
+        .filter((replica) => masterOf(snapshot, replica)?.uid === podUid)
+        .map(({ pod }) => pod.uid),
+    }));
 }
 
 /** Taken right before a fault, when the set-up is known to be healthy. */

@@ -111,11 +111,8 @@ describe('the logins for a server', () => {
     expect(loginsWith(null, null)).toEqual([{ user: null, password: 'of-redis' }]);
   });
 
-  test('begin with the given one', () => {
-    expect(loginsWith('reader', 'given')).toEqual([
-      { user: 'reader', password: 'given', isGiven: true },
-      { user: null, password: 'of-redis' },
-    ]);
+  test('are the given one alone', () => {
+    expect(loginsWith('reader', 'given')).toEqual([{ user: 'reader', password: 'given' }]);
   });
 });
 

@@ -357,3 +357,12 @@ test('--state-only counts the advice on design, and gates on the state', async (
   expect(failsOn('warning', healthy)).toBe(false);
   expect(failsOn('error', await stateOf(withGhosts(1)))).toBe(true);
 });
+
+test('a command that a pod prints names nothing that only the pod has', async () => {
+  const rehearse = async (auth) =>
+    (await judgedTogether([namespaceOf(sentinels)], { isInCluster: true, request: { auth } }))
+      .redises[0].rehearse;
+  const line = 'redis-k8s-chaos init --live --namespace shop --selector app=redis';
+  expect(await rehearse({ kind: 'env', variable: 'PASSWORD' })).toBe(line);
+  expect(await rehearse({ kind: 'secret', name: 'a', key: 'b' })).toBe(`${line} --auth secret:a/b`);
+});

@@ -1,5 +1,4 @@
-import type { WorldState } from '../state.ts';
-import { ownLine } from './owner.ts';
+import type { WorldState } from './state.ts';
 
 export interface OpenSlot {
   readonly pod: string;
@@ -13,7 +12,7 @@ export interface OpenSlot {
 /** Only a node's own line of CLUSTER NODES has its open slots. */
 export function openSlots({ views, pods }: WorldState): readonly OpenSlot[] {
   const nodes = [...views.values()].flatMap(({ pod, uid, server }) => {
-    const own = server && ownLine(server);
+    const own = server?.nodes.find(({ flags }) => flags.includes('myself'));
     return own && !pods.get(uid)?.pod.terminating ? { pod, own } : [];
   });
   const open = nodes.flatMap(({ pod, own }) =>
