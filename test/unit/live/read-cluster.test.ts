@@ -193,10 +193,10 @@ describe('logins', () => {
     auth: { kind: 'secret', name: 'mine', key: 'key' },
   } as const;
 
-  test('the one that worked is tried first next time, but after a given one', async () => {
+  test('the one that worked is tried first next time, and never in place of a given one', async () => {
     const script = server({ password: 'second' });
     for (const request of [{}, {}, given]) await read(secured('again'), script, request);
-    expect(script.logins).toEqual(['first', 'second', 'second', 'reader given', 'second']);
+    expect(script.logins).toEqual(['first', 'second', 'second', 'reader given']);
   });
 
   test('rights to one namespace and the given Secret are enough', async () => {
