@@ -56,9 +56,12 @@ export function failoverOf(redis: LiveRedis, { declared, all }: Neighbours): Fai
   if (proven.length > 0) return no(proven.map(({ reason }) => reason).join('; '));
   if (gap !== null) return unread(gap);
   const doubt = violationsIn(redis).find(isUnsettled);
-  if (doubt) return unread(`its state is not settled: ${violationText(doubt.violation)}`);
-  if (shards.length === 0) return unread('no server is known as its master');
-  return obstacles.flat()[0] ?? { answer: 'yes', reason: null };
+  const doubts = [
+    ...obstacles.flat().map(({ reason }) => reason),
+    ...(doubt ? [`its state is not settled: ${violationText(doubt.violation)}`] : []),
+    ...(shards.length === 0 ? ['no server is known as its master'] : []),
+  ];
+  return doubts.length > 0 ? unread(doubts.join('; ')) : { answer: 'yes', reason: null };
 }
 
 function withoutElections(
