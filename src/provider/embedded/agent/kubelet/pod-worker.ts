@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { describeError } from '../../../../model/errors.ts';
 import { waitingStatus } from '../container/container-record.ts';
 import { ContainerRunner } from '../container/container-runner.ts';
 import { podStopped } from '../controllers/deletion.ts';
@@ -242,11 +243,16 @@ export class PodWorker {
   async #finish(): Promise<void> {
     this.#grace.cancel();
     if (this.#silent) return; // whoever restores the machine or its network goes on from here
+    const isFirst = !this.#stopped;
     this.#stopped = true;
     this.#publish();
     podStopped(this.#node.store, this.pod);
+    // Each change of a deleted pod leads here, and two removals at once can make each other fail.
+    if (!isFirst) return;
     const folder = join(folders.pods, this.pod.metadata.uid);
-    await rm(folder, { recursive: true, force: true });
+    await rm(folder, { recursive: true, force: true }).catch((error: unknown) =>
+      this.#node.log(describeError(error)),
+    );
   }
 
   /** The names of the init containers that keep running next to the others. */
