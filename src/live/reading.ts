@@ -38,6 +38,7 @@ export interface LiveRedis {
   readonly owner: Readonly<Partial<Record<'apiVersion' | 'kind' | 'name', string>>> | null;
   readonly servers: readonly LiveServer[];
   readonly world: WorldState;
+  readonly services: readonly LiveService[];
   /** The ready addresses of each Service that should lead to the master alone. */
   readonly masterServices: ReadonlyMap<string, readonly string[]>;
   /** Of all masters together; null when one may be unread. */
@@ -45,6 +46,15 @@ export interface LiveRedis {
   /** The zones of its pods' nodes; empty when unknown. */
   readonly zones: readonly string[];
   readonly clients: readonly LiveClient[];
+}
+
+export interface LiveService {
+  readonly name: string;
+  /** The data servers' pods that it selects. */
+  readonly pods: readonly string[];
+  readonly leadsToData: boolean;
+  /** Whether it may lead each connection of one client to another pod. */
+  readonly isBalanced: boolean;
 }
 
 /** A workload that has connections to a Redis. */

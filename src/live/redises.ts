@@ -19,8 +19,8 @@ import { memoryLimitBytes } from '../source/server/facts.ts';
 import { recognise } from '../topology/catalogue.ts';
 import { isName } from '../topology/host.ts';
 import { advance, answersIn, emptyWorld, isLasting, type WorldState } from '../topology/state.ts';
-import { masterServicesOf } from './master-services.ts';
 import type { Asked, LiveClient, LiveRedis, LiveServer, Workload } from './reading.ts';
+import { masterServicesOf, servicesOf } from './services.ts';
 
 /** A server to ask. */
 export type Found = Omit<LiveServer, keyof Asked> & {
@@ -143,6 +143,7 @@ export function redisesOf(
         ),
         placement: { ...layout, pairedBy: 'set-up' },
       },
+      services: servicesOf(objects, data),
       masterServices: masterServicesOf(objects, data, otherServers),
       dataBytes: isKnown
         ? sum(masters.map(({ state }) => state?.profile.memory.dataBytes ?? 0))

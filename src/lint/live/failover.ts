@@ -14,6 +14,7 @@ import { violationText } from '../../topology/violation-text/violation-text.ts';
 import type { Failover } from '../result.ts';
 import type { Neighbours } from '../rule.ts';
 import type { Subject } from '../subject.ts';
+import { unresolvableNames, writeRefusal } from './refusals.ts';
 import { type LiveShard, outagesIn, shardsIn } from './shards.ts';
 import {
   areMostRead,
@@ -59,6 +60,7 @@ export function failoverOf(redis: LiveRedis, { declared, all }: Neighbours): Fai
   const doubts = [
     ...obstacles.flat().map(({ reason }) => reason),
     ...(doubt ? [`its state is not settled: ${violationText(doubt.violation)}`] : []),
+    ...unresolvableNames(redis).slice(0, 1),
     ...(shards.length === 0 ? ['no server is known as its master'] : []),
   ];
   return doubts.length > 0 ? unread(doubts.join('; ')) : { answer: 'yes', reason: null };
@@ -154,11 +156,10 @@ function loginHint(servers: readonly LiveServer[]): string {
 }
 
 /** Why the choice of this replica would give no master that takes writes. */
-function whyUseless(
-  { pod, state }: LiveServer,
-  maxInSync: number,
-  isCluster: boolean,
-): string | null {
+function whyUseless(replica: LiveServer, maxInSync: number, isCluster: boolean): string | null {
+  const { pod, state } = replica;
+  const refusal = writeRefusal(replica);
+  if (refusal) return `once promoted, ${pod.name} would refuse writes, because ${refusal}`;
   const { 'min-replicas-to-write': count = 0, 'min-replicas-max-lag': lagS } =
     state?.settings ?? {};
   if (lagS !== '0' && Number(count) >= maxInSync) {

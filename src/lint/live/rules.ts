@@ -9,6 +9,7 @@ import { firstFew } from '../../model/text/quantity.ts';
 import { persistenceFailures } from '../../redis/persistence-failures.ts';
 import { concentrations } from '../../topology/concentration.ts';
 import type { LiveRule } from '../rule.ts';
+import { unresolvableNames } from './refusals.ts';
 import { outagesIn } from './shards.ts';
 import {
   byReason,
@@ -113,7 +114,8 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
   {
     id: 'redis-down',
     severity: 'error',
-    description: 'with --live, a Redis or one of its shards has no master that takes new clients',
+    description:
+      'with --live, a Redis or one of its shards has no master that takes writes from new clients',
     fix: { summary: "Read the events of its workload and pods, and the servers' logs" },
     check: outagesIn,
   },
@@ -141,6 +143,16 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
       foreignSentinels(redis, all)
         .filter(({ of }) => [redis, of].every((one) => serversOf(one, 'data').length > 0))
         .map(({ text }) => text),
+  },
+  {
+    id: 'announced-name-missing',
+    severity: 'error',
+    description:
+      'with --live, a server announces a name under a Service that does not select its pod',
+    fix: {
+      summary: "Restore the headless Service's name or selector, or correct the announced name",
+    },
+    check: unresolvableNames,
   },
   ...violationRules,
   {

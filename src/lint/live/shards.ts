@@ -3,6 +3,7 @@
 import type { LiveRedis, LiveServer } from '../../live/reading.ts';
 import { answersIn } from '../../topology/state.ts';
 import type { ReportedShard } from '../../topology/topology.ts';
+import { loopbackOnly, writeRefusal } from './refusals.ts';
 import {
   areMostRead,
   byReason,
@@ -49,6 +50,11 @@ export function outagesIn(redis: LiveRedis): readonly string[] {
     return ['no server is a master that takes writes', ...byReason(data, whyAway)];
   }
   const layout = layoutName(redis);
+  const refusing = byReason(
+    data.filter(isMaster),
+    (one) => loopbackOnly(redis, one) ?? writeRefusal(one),
+  );
+  if (refusing.length > 0) return ['a master refuses writes', ...refusing];
   if (layout !== 'cluster' && layout !== 'sentinel') return [];
   const lost = shardsIn(redis).flatMap(({ role, name, master, hasFailed }) => {
     const reason =

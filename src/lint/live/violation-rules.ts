@@ -36,6 +36,8 @@ function ruleOf(
   if (code === 'no-answer' || code === 'unobserved') return null;
   // An entry that leads to no known server may be that of an unread one.
   if (gapIn(redis) !== null) return null;
+  // A node that has met no other does not know its address, and redirects no client.
+  if (redis.servers.length === 1 && ['own-address', 'client-address'].includes(code)) return null;
   if (hasElections(redis)) return 'state-inconsistent';
   // Independent servers, and replicas of a master elsewhere, are designs of their own.
   const roles = new Set(answersIn(redis.world).servers.map(({ replication }) => replication.role));
@@ -52,6 +54,19 @@ function listsLostSentinel(redis: LiveRedis): boolean {
   );
 }
 
+/** Without elections, only a Service shows that several masters should have the same keys. */
+function balancedMasters(redis: LiveRedis): readonly string[] {
+  const masters = redis.servers.filter(
+    (one) => isMaster(one) && one.pod.ready && !hasElections(redis),
+  );
+  return redis.services.flatMap(({ name, pods, leadsToData, isBalanced }) => {
+    const reached = pods.filter((pod) => masters.some((one) => one.pod.name === pod));
+    return leadsToData && isBalanced && reached.length > 1
+      ? `Service ${name} leads to the masters ${reached.join(' and ')}, which each have their own data`
+      : [];
+  });
+}
+
 const rules: readonly (Omit<LiveRule, 'of' | 'check'> & {
   more?(redis: LiveRedis): readonly string[];
 })[] = [
@@ -63,6 +78,7 @@ const rules: readonly (Omit<LiveRule, 'of' | 'check'> & {
       summary:
         'Find out which master the clients write to, and save the data of the other before you make it a replica',
     },
+    more: balancedMasters,
   },
   {
     id: 'master-service-astray',

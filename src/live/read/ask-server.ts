@@ -170,10 +170,18 @@ function usersOf(watchers: readonly Watcher[]): readonly string[] {
 /** A line of INFO commandstats. Before Redis 7, the subcommands are counted together. */
 const passwordCommand = /^cmdstat_(config|acl)(\|(set|setuser|load))?:/m;
 
+const refusalSettings = ['bind', 'protected-mode', 'stop-writes-on-bgsave-error'];
+
 async function configuration(session: Session, watchers: readonly Watcher[]) {
   const askAll = async (_: string, argvs: readonly string[][]) =>
     (await session.pipeline(argvs)).map(asAskReply);
-  const names = [...comparedSettings, 'masteruser', 'masterauth', 'requirepass'];
+  const names = [
+    ...comparedSettings,
+    ...refusalSettings,
+    'masteruser',
+    'masterauth',
+    'requirepass',
+  ];
   const [profile, [commands, users, calls, ...configs]] = await Promise.all([
     readProfile({ askAll }, ''),
     session.pipeline([

@@ -19,6 +19,8 @@ export interface Setup {
   readonly changes?: Readonly<Record<string, Change>>;
   readonly nodeOf?: (pod: string) => string;
   readonly metadata?: Partial<KubeObject['metadata']>;
+  /** What differs from the servers' headless Service. */
+  readonly service?: object;
   readonly objects?: readonly KubeObject[];
   readonly unread?: LiveCluster['unread'];
 }
@@ -41,6 +43,16 @@ export function statefulSet(
       template: { metadata: { labels }, spec: { containers } },
     },
   };
+}
+
+function serviceOf(change) {
+  const spec = {
+    clusterIP: 'None',
+    selector: { app: 'redis' },
+    ports: [{ port: 6379 }],
+    ...change,
+  };
+  return { apiVersion: 'v1', kind: 'Service', metadata: { name: 'redis' }, spec };
 }
 
 function stateOf({ info, later, server: _, ...change }: Change): DataState {
@@ -93,7 +105,7 @@ export function namespaceOf(world: WorldState, setup: Setup = {}) {
     return [
       {
         kind: view.kind ?? 'data',
-        pod: { ...pod, nodeName: nodeOf(pod.name) },
+        pod: { ...pod, labels: { app: 'redis', ...pod.labels }, nodeName: nodeOf(pod.name) },
         workload,
         container: 'main',
         memoryLimitBytes: 256 * mib,
@@ -105,7 +117,11 @@ export function namespaceOf(world: WorldState, setup: Setup = {}) {
     ];
   };
   const servers = [...world.views.values(), ...world.sentinels.values()].flatMap(serverOf);
-  return namespaceWith('shop', [workload, ...(setup.objects ?? [])], servers);
+  return namespaceWith(
+    'shop',
+    [workload, serviceOf(setup.service), ...(setup.objects ?? [])],
+    servers,
+  );
 }
 
 export function namespaceWith(name, objects, servers) {

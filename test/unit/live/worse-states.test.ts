@@ -14,7 +14,7 @@ import {
   unreachable,
   worldOf,
 } from '../topology/replication-world.ts';
-import { judged, judgedTogether, namespaceOf, namespaceWith, statefulSet } from './cluster.ts';
+import { judged, judgedTogether, mib, namespaceOf, namespaceWith, statefulSet } from './cluster.ts';
 import {
   allSay,
   cluster,
@@ -365,4 +365,74 @@ test('a command that a pod prints names nothing that only the pod has', async ()
   const line = 'redis-k8s-chaos init --live --namespace shop --selector app=redis';
   expect(await rehearse({ kind: 'env', variable: 'PASSWORD' })).toBe(line);
   expect(await rehearse({ kind: 'secret', name: 'a', key: 'b' })).toBe(`${line} --auth secret:a/b`);
+});
+
+describe('servers that answer a port-forward', () => {
+  const stops = { 'stop-writes-on-bgsave-error': 'yes', save: '60 1' };
+  const failedSave = { info: { rdb_last_bgsave_status: 'err' }, settings: stops };
+  const full = {
+    maxmemory_policy: 'noeviction',
+    maxmemory: `${9 * mib}`,
+    mem_not_counted_for_evict: '0',
+  };
+  const guarded = {
+    settings: { 'protected-mode': 'yes', bind: '*' },
+    accepts: new Map([['default', 'any']]),
+  };
+  test.each([
+    ['MISCONF', failedSave, { settings: { ...stops, 'stop-writes-on-bgsave-error': 'no' } }],
+    ['MISCONF', failedSave, { settings: { ...stops, save: '' } }],
+    [
+      'MISCONF',
+      { info: { aof_enabled: '1', aof_last_write_status: 'err' } },
+      { later: { aof_last_write_status: 'ok' } },
+    ],
+    ['OOM', { info: full }, { info: { ...full, maxmemory_policy: 'allkeys-lru' } }],
+    ['OOM', { info: full }, { info: { ...full, mem_not_counted_for_evict: `${2 * mib}` } }],
+    ['OOM', { info: full }, { info: { ...full, maxmemory: '0' } }],
+    [
+      'NOREPLICAS',
+      {
+        info: { role: 'master', min_slaves_good_slaves: '0' },
+        settings: { 'min-replicas-to-write': '1' },
+      },
+      { later: { min_slaves_good_slaves: '1' } },
+    ],
+    [
+      'bind',
+      { settings: { bind: '127.0.0.1 -::1' } },
+      { settings: { bind: '127.0.0.1 10.0.0.1' } },
+    ],
+    ['protected-mode', guarded, { accepts: new Map([['default', ['present']]]) }],
+    ['protected-mode', guarded, { server: { connections: { '10.9.9.9': 1 } } }],
+  ])('are down with %s (%#)', async (word, broken, cure) => {
+    const down = async (change) =>
+      said(await judged(lone, { changes: { 'redis-0': change } }), 'redis-down');
+    expect(await down(broken)).toContain(word);
+    expect(await down({ ...broken, ...cure })).toBeUndefined();
+  });
+
+  test('cannot fail over to replicas whose disks fail', async () => {
+    const result = await judged(sentinels, {
+      changes: { 'redis-1': failedSave, 'redis-2': failedSave },
+    });
+    expect(said(result, 'cannot-fail-over')).toMatch(/once promoted, redis-1 .*MISCONF/);
+  });
+
+  test('announce a name that no Service gives them', async () => {
+    const world = allSay(() => ({ ip: 'redis-0.redis.shop.svc.cluster.local' }));
+    const result = await judged(world, { service: { selector: { app: 'renamed' } } });
+    expect(said(result, 'announced-name-missing')).toContain('no Service redis selects redis-0');
+    expect(result.redises[0].failover.answer).toBe('unread');
+    expect(idsOf(await judged(world))).toEqual([]);
+  });
+
+  test('split the keys behind one Service', async () => {
+    const views = new Map([0, 1].map((at) => [`uid-${at}`, serverView(at, null)]));
+    const behind = async (spec) =>
+      idsOf(await judged({ ...plain, views }, { service: { clusterIP: '10.96.0.9', ...spec } }));
+    expect(await behind({})).toEqual(['several-masters']);
+    expect(await behind({ internalTrafficPolicy: 'Local' })).toEqual([]);
+    expect(await behind({ ports: [{ port: 9121 }] })).toEqual([]);
+  });
 });

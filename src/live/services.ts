@@ -1,14 +1,35 @@
-/** Finds the Services that should lead to the master alone. Pure. */
+/** Where the Services of a running Redis lead. Pure. */
 
 import { isMasterServiceName } from '../expectations/master-service.ts';
 import { asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { serviceLabels, serviceSelects } from '../model/kube/label-selector.ts';
-import { leadsToServers, podOf } from '../source/parts/redis-service.ts';
+import { dataPort, leadsToServers, podOf } from '../source/parts/redis-service.ts';
 import { roleServices, servicesByRuntimeLabel } from '../source/parts/services/role-services.ts';
-import type { LiveRedis, LiveServer } from './reading.ts';
+import type { LiveRedis, LiveServer, LiveService } from './reading.ts';
+
+/** The Services that select one of these data servers. */
+export function servicesOf(
+  objects: readonly KubeObject[],
+  data: readonly LiveServer[],
+): readonly LiveService[] {
+  return objects.flatMap((service) => {
+    const selected = data.filter(({ pod }) => serviceSelects(service, pod.labels));
+    if (selected.length === 0) return [];
+    const { clusterIP, sessionAffinity, internalTrafficPolicy } = asMap(service.spec);
+    return {
+      name: service.metadata.name,
+      pods: selected.map(({ pod }) => pod.name),
+      leadsToData:
+        dataPort(service, [...new Set(selected.map(({ workload }) => workload))], objects) !== null,
+      isBalanced:
+        clusterIP !== 'None' && sessionAffinity !== 'ClientIP' && internalTrafficPolicy !== 'Local',
+    };
+  });
+}
 
 /**
+ * The Services that should lead to the master alone.
  * A run knows such a Service from a healthy earlier state. Here the selector or the name must show the intent.
  * @param others the pods of the namespace's other Redis set-ups
  */
