@@ -13,7 +13,7 @@ export const matrixLegend =
 
 /** The words of a cell that has runs. */
 export interface CellText {
-  /** `plain` where the set-up does not claim the row, and `lossy` for a pass that lost data. */
+  /** `plain` where the set-up does not claim the row or never met its fault, and `lossy` for a pass that lost data. */
   readonly tone: Verdict | 'lossy' | 'plain';
   readonly counts: string;
   readonly failure: readonly string[];
@@ -21,14 +21,19 @@ export interface CellText {
   readonly outages: readonly string[];
 }
 
-export function cellText(runs: readonly MatrixRun[]): CellText {
+export function cellText(all: readonly MatrixRun[]): CellText {
+  // The failure and the figures of a run that ended early belong to another fault.
+  const runs = all.filter(({ failedEarly }) => !failedEarly);
+  const early = all.length - runs.length;
+  const before = `${early} failed before this fault`;
+  if (runs.length === 0)
+    return { tone: 'plain', counts: 'not tested', failure: [before], losses: [], outages: [] };
   const count = (outcome: Verdict) => runs.filter((run) => run.outcome === outcome).length;
   const judged = count('pass') + count('fail');
   const isClaimed = runs.some(({ claimed }) => claimed);
-  const early = runs.filter(({ failedEarly }) => failedEarly).length;
   const counts = [
     judged > 0 ? `${count('fail')} of ${judged} failed` : [],
-    early > 0 ? `${early} before this fault` : [],
+    early > 0 ? before : [],
     count('inconclusive') > 0 ? `${count('inconclusive')} inconclusive` : [],
     count('error') > 0 ? plural(count('error'), 'error') : [],
   ];
@@ -57,7 +62,16 @@ function lossLines(runs: readonly MatrixRun[]): readonly string[] {
   return [
     ...(counted.length > 0 ? [text] : []),
     ...(runs.some(({ figures }) => figures?.otherKeysLost) ? ['other keys lost'] : []),
+    ...distinct(runs.filter(hasLoss).flatMap(boundText)),
   ];
+}
+
+/** Which client is attached decides a partition's verdict, but only the settings bound its loss. */
+function boundText({ writeFence }: MatrixRun): readonly string[] {
+  if (!writeFence) return [];
+  const { setting, ms } = writeFence;
+  if (ms === null) return ['no setting bounds the loss'];
+  return [`bounded by ${setting}${ms === undefined ? '' : ` (${formatMs(ms)})`}`];
 }
 
 /** One line for each way to the master, because their times cannot be pooled. */

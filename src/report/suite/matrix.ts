@@ -1,5 +1,6 @@
 /** Several set-ups under the rows of the suite, with the repeats of a row in one cell. */
 import { UsageError } from '../../model/errors.ts';
+import type { FaultRecord } from '../../model/fault.ts';
 import { type Report, standInsOf } from '../../model/report.ts';
 import { batteryIds, type SuiteRow } from '../../model/suite.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
@@ -36,6 +37,8 @@ export interface MatrixRun extends Pick<SuiteRow, 'figures'> {
   readonly failures: readonly string[];
   /** Whether the run failed before the row's own fault, as in the failover that precedes a rollout. */
   readonly failedEarly: boolean;
+  /** The setting that ends an isolated master's writes, where the fault isolates one. */
+  readonly writeFence?: FaultRecord['writeFence'];
   /** Empty unless the run was judged. */
   readonly outages: readonly Outage[];
 }
@@ -109,6 +112,7 @@ function runOf({ row, report, folder }: FolderResult): MatrixRun {
     failedEarly:
       row.outcome === 'fail' && report?.faults.every(({ name }) => name !== row.fault) === true,
     figures: row.figures,
+    writeFence: report?.faults.find(({ name }) => name === row.fault)?.writeFence,
     outages: isJudged && report && row.figures?.outageMs != null ? outagesOf(report) : [],
   };
 }

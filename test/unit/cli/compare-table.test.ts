@@ -158,8 +158,28 @@ describe('a cell', () => {
 
   test("says if a run failed before the column's fault", () => {
     const faults = failed.faults.map((one) => ({ ...one, name: 'replica-delete' }));
-    expect(cell(repeats({ ...failed, faults }))?.[0]).toBe('❌ 1 of 1 failed, 1 before this fault');
+    expect(cell(repeats({ ...failed, faults }))).toEqual([
+      'not tested',
+      '1 failed before this fault',
+    ]);
+    expect(cell(repeats({ ...failed, faults }, failed))?.[0]).toBe(
+      '❌ 1 of 1 failed, 1 failed before this fault',
+    );
     expect(cell(repeats(failed))?.[0]).toBe('❌ 1 of 1 failed');
+  });
+
+  test.each([
+    [null, 'no setting bounds the loss'],
+    [5000, 'bounded by min-replicas-max-lag (5.0s)'],
+  ])('says for either verdict whether a fence of %s ms bounds a loss', (ms, text) => {
+    const writeFence = { setting: 'min-replicas-max-lag', ms };
+    const fenced = (report) => ({
+      ...report,
+      faults: report.faults.map((one) => ({ ...one, name: 'master-delete', writeFence })),
+    });
+    for (const verdict of ['pass', 'fail'])
+      expect(cell(repeats({ ...fenced(lossy), verdict }))).toContain(text);
+    expect(cell(repeats(fenced(passed)))).not.toContain(text);
   });
 
   test('counts a run without a verdict neither as passed nor as failed', () => {
