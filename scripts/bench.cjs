@@ -29,6 +29,7 @@ const benchmarks = {
   'required-check': 'required-check.ts',
   routes: 'routes.ts',
   scale: 'scale.ts',
+  serve: 'serve.ts',
   starved: 'starved.ts',
   suite: 'suite.ts',
   tests: 'tests.ts',

@@ -1,11 +1,23 @@
 /**
  * For a fork: sets `repository` in package.json, which the code reads, and rewrites the name where
- * the docs, the example workflows and their tests quote it.
+ * the docs, the example workflows, the monitor's manifest and their tests quote it.
  */
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const quoting = ['package.json', '*.md', 'docs/**/*.md', 'workflows/*.yml', 'test/unit/**/*.ts'];
+const quoting = [
+  'package.json',
+  '*.md',
+  'docs/**/*.md',
+  'workflows/*.yml',
+  'manifests/live/*.yaml',
+  'test/unit/**/*.ts',
+];
+
+/** As the release workflow names it, up to the tag. */
+function imageOf(repository: string): string {
+  return `ghcr.io/${repository.toLowerCase()}:`;
+}
 
 /**
  * @returns the files that changed
@@ -21,7 +33,10 @@ export function renameRepository(root: string, name: string): string[] {
   const changed: string[] = [];
   for (const file of globSync(quoting, { cwd: root }).sort()) {
     const text = read(file);
-    const renamed = text.replaceAll(oldName, name);
+    const renamed = text
+      .split(imageOf(repository))
+      .map((part) => part.replaceAll(oldName, name))
+      .join(imageOf(name));
     if (renamed === text) continue;
     writeFileSync(join(root, file), renamed);
     changed.push(file);

@@ -91,6 +91,7 @@ export const slowUnit: string[] = [
   'lint/reported',
   'lint/rules',
   'lint/shipped',
+  'live/alerts',
   'model/yaml-limit',
   'patch/bystanders',
   'patch/known-bad',

@@ -36,6 +36,9 @@ jobs:
         run: |
           sudo apt-get update -qq
           sudo apt-get install -y -qq --no-install-recommends redis-tools iproute2 nftables util-linux-extra busybox-static
+      - name: Install promtool, which tests the metrics and the alert rules
+        if: contains(matrix.command, ' slow ')
+        run: sudo scripts/install-promtool.sh
       - name: Let the tests that drop to a plain user make user namespaces and read the checkout
         run: |
           sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0

@@ -7,13 +7,15 @@ import { type Part, parsePart } from '../model/suite-part.ts';
 import { didYouMean } from '../model/text/suggestion.ts';
 import { type FailOn, parseFailOn } from '../model/verdict/warning.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from '../plan/plan-source.ts';
+import type { Address } from '../redis/address.ts';
 import {
   type CommandName,
   type CommandSpec,
   commandNames,
   commands,
   type FlagSpec,
-  liveFlags,
+  lintLiveFlags,
+  needsValue,
   type Shell,
 } from './commands.ts';
 import { shortHelps } from './help.ts';
@@ -44,6 +46,8 @@ export type Invocation =
       readonly sarif: string | null;
       readonly annotations: boolean;
       readonly live?: true;
+      readonly stateOnly?: true;
+      readonly serve?: Address;
       readonly baseRef?: string;
     } & Output)
   | ({
@@ -188,7 +192,7 @@ function flagOf(command: CommandName, spec: CommandSpec, label: string): FlagSpe
  */
 function valueAfter(flag: FlagSpec, next: string | undefined): string | null {
   if (next !== undefined && (!next.startsWith('-') || /^-([\d.]|$)/.test(next))) return next;
-  if (flag.placeholder?.startsWith('[')) return null;
+  if (!needsValue(flag)) return null;
   throw new UsageError(
     `--${flag.name} needs a value: --${flag.name} ${flag.placeholder}${next === undefined ? '' : `, got the flag ${next}`}`,
   );
@@ -249,7 +253,7 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
       const sarif = flags.has('sarif') ? onceOf(flags, 'sarif', '') : null;
       const source = { planPath: operands[0] ?? null, flags: planSource(command, flags) };
       const live = switchOf(flags, 'live');
-      const stray = liveFlags.find(({ name }) => !live && flags.has(name));
+      const stray = lintLiveFlags.find(({ name }) => !live && flags.has(name));
       if (stray) throw new UsageError(`--${stray.name}: lint asks a cluster only with --live`);
       if (live && (base || source.planPath !== null)) {
         throw new UsageError('lint --live reads only the cluster; give it no plan and no --base');
@@ -261,6 +265,8 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         sarif,
         annotations,
         ...(live && { live }),
+        ...(switchOf(flags, 'state-only') && { stateOnly: true }),
+        ...(flags.has('serve') && { serve: serveAddressOf(flags) }),
         ...base,
         ...output,
       };
@@ -410,6 +416,17 @@ function durationOf(flags: Words['flags'], name: string, absent: string): number
   if (ms !== null) return ms;
   throw new UsageError(
     `--${name}: expected a duration with its unit, e.g. ${absent}, got ${JSON.stringify(text)}`,
+  );
+}
+
+function serveAddressOf(flags: Words['flags']): Address {
+  const other = ['json', 'sarif', 'annotations', 'fail-on'].find((name) => flags.has(name));
+  if (other) throw new UsageError(`--serve gives its results as metrics; leave out --${other}`);
+  const text = onceOf(flags, 'serve', '');
+  const [, name, ipv6, port] = /^(?:([\w.-]+):|\[([\da-f:.]+)\]:)?(\d+)$/i.exec(text) ?? [];
+  if (Number(port) <= 65535) return { host: name ?? ipv6 ?? '127.0.0.1', port: Number(port) };
+  throw new UsageError(
+    `--serve: expected [HOST:]PORT, e.g. 8080, 0.0.0.0:8080 or [::]:8080, got ${JSON.stringify(text)}`,
   );
 }
 

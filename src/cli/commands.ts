@@ -77,6 +77,11 @@ export const planFlags: readonly FlagSpec[] = planFieldIds.flatMap((id) => {
   };
 });
 
+/** A value is optional where its whole placeholder stands in brackets. */
+export function needsValue({ placeholder }: FlagSpec): boolean {
+  return placeholder !== null && !/^\[.*\]$/.test(placeholder);
+}
+
 const own = (name: string, description: string): FlagSpec => ({
   name,
   placeholder: null,
@@ -187,7 +192,7 @@ const operand = (name: string, choices: readonly string[] | null = null): Operan
 const planFile: OperandSpec = { name: 'PLAN.yaml', optional: true, choices: null };
 
 /** The flags that lint and init take only with `--live`. */
-export const liveFlags: readonly FlagSpec[] = Object.entries({
+const liveFlags: readonly FlagSpec[] = Object.entries({
   kubeconfig: 'the kubeconfig file',
   context: 'the context to read',
   auth: "where the password is, in place of the pods' own: env:VARIABLE or secret:NAME/KEY",
@@ -198,6 +203,18 @@ export const liveFlags: readonly FlagSpec[] = Object.entries({
     .filter((flag) => flag.name === name)
     .map((flag) => ({ ...flag, description: `with --live: ${text}` })),
 );
+
+export const lintLiveFlags: readonly FlagSpec[] = [
+  ...liveFlags,
+  own('state-only', 'with --live: judge the present state, and only count the advice on design'),
+  {
+    ...own(
+      'serve',
+      'with --live: read every minute and serve Prometheus metrics, on loopback without HOST',
+    ),
+    placeholder: '[HOST:]PORT',
+  },
+];
 
 export const commands: Readonly<Record<CommandName, CommandSpec>> = {
   run: {
@@ -227,7 +244,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
         'live',
         'read every Redis of a cluster, and say whether it can fail over now; changes nothing',
       ),
-      ...liveFlags,
+      ...lintLiveFlags,
       base,
       {
         ...failOn,

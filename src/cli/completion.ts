@@ -1,6 +1,13 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are shell scripts
 import { clientNames } from '../model/client/library.ts';
-import { type CommandSpec, commandNames, commands, type FlagSpec, type Shell } from './commands.ts';
+import {
+  type CommandSpec,
+  commandNames,
+  commands,
+  type FlagSpec,
+  needsValue,
+  type Shell,
+} from './commands.ts';
 import { explainedIds } from './explain-command.ts';
 
 const program = 'redis-k8s-chaos';
@@ -33,7 +40,6 @@ function operandValues({ operands: [first] }: CommandSpec): Values {
 }
 
 const spellings = ({ name, alias }: FlagSpec) => [`--${name}`, ...(alias ? [alias] : [])];
-const needsValue = ({ placeholder }: FlagSpec) => placeholder !== null && placeholder[0] !== '[';
 const quoted = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
 
 function bash(): string[] {

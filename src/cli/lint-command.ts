@@ -7,6 +7,8 @@ import { printable, printableJson } from '../model/text/printable.ts';
 import { exitCodes } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
+import { systemClock } from '../platform/clock.ts';
+import type { Address } from '../redis/address.ts';
 
 interface LintInvocation {
   readonly planPath: string | null;
@@ -15,17 +17,37 @@ interface LintInvocation {
   readonly sarif: string | null;
   readonly annotations: boolean;
   readonly live?: true;
+  readonly stateOnly?: true;
+  readonly serve?: Address;
   readonly json: boolean;
   readonly quiet: boolean;
 }
 
 /** `lint`: findings fail the command only with `--fail-on error` or `--fail-on warning`. */
 export async function lintCommand(
-  { planPath, flags, failOn, sarif, annotations, live, json, quiet }: LintInvocation,
+  {
+    planPath,
+    flags,
+    failOn,
+    sarif,
+    annotations,
+    live,
+    stateOnly,
+    serve,
+    json,
+    quiet,
+  }: LintInvocation,
   signal: AbortSignal,
 ): Promise<number> {
-  const cluster =
-    live && (await (await import('../lint/live/lint-live.ts')).lintLive(flags, signal));
+  const read = async (until: AbortSignal) =>
+    (await import('../lint/live/lint-live.ts')).lintLive(flags, until, { stateOnly });
+  if (serve) {
+    const { serveLive } = await import('../lint/live/serve.ts');
+    const { namespace = null } = flags.values;
+    const log = (text: string) => process.stdout.write(printable(`${text}\n`));
+    return serveLive({ address: serve, namespace, clock: systemClock, read, log }, signal);
+  }
+  const cluster = live && (await read(signal));
   const result = cluster ?? (await lint(planPath, flags, signal));
   if (cluster && !json) process.stdout.write(printable(rowsText(cluster)));
   if (sarif !== null) await writeSarif(sarif, result);

@@ -11,7 +11,7 @@ import { type AuditedCluster, openAuditedCluster, output } from './audited-clust
 import { findLab } from './lab.ts';
 
 /**
- * Goal: `lint --live` needs no more than the manual's Role and ACL user, and can do no harm. Method: run
+ * Goal: `lint --live` needs no more than the shipped Role and the manual's ACL user, and can do no harm. Method: run
  * it on the shipped Sentinels and two lone servers, and read the API server's and the servers' own records.
  */
 const lab = findLab();
@@ -19,9 +19,20 @@ const hasKubectl = spawnSync('kubectl', ['help'], { stdio: 'ignore' }).status ==
 
 const aclPassword = 'Acl-u8Zr41LkT0';
 const manual = readFileSync(join(root, 'docs', 'reference', 'live.md'), 'utf8');
-const role: { rules: Record<'apiGroups' | 'resources' | 'verbs', string[]>[] } = parse(
-  /```yaml\n(apiVersion: rbac[^`]+)```/.exec(manual)?.[1] ?? '',
-);
+const monitor = readFileSync(join(root, 'manifests', 'live', 'monitor.yaml'), 'utf8');
+const shipped: { rules: Record<'apiGroups' | 'resources' | 'verbs', string[]>[] } =
+  parseAllDocuments(monitor)
+    .find((one) => one.get('kind') === 'Role')
+    ?.toJS();
+/** The shipped Role, widened for a whole cluster as the manual says. */
+const role = {
+  ...shipped,
+  kind: 'ClusterRole',
+  rules: [
+    ...shipped.rules.map(({ apiGroups, resources, verbs }) => ({ apiGroups, resources, verbs })),
+    { apiGroups: [''], resources: ['nodes', 'namespaces'], verbs: ['list'] },
+  ],
+};
 const [serverAcl = [], sentinelAcl = []] = (manual.match(/^ACL SETUSER .*/gm) ?? []).map((line) =>
   line.replace('PASSWORD', aclPassword).split(' '),
 );

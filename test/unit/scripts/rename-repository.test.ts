@@ -24,6 +24,13 @@ test('a fork gets its name in package.json, the docs and the examples', async ()
   ]);
 });
 
+test("the monitor's image follows each renaming, in lower case", async () => {
+  const file = 'manifests/live/monitor.yaml';
+  const folder = await folderOf({ ...files, [file]: 'ghcr.io/old/chaos:1.0.0 # old/chaos' });
+  for (const name of ['New/Fork', 'Third/Fork']) renameRepository(folder, name);
+  expect(readFileSync(join(folder, file), 'utf8')).toBe('ghcr.io/third/fork:1.0.0 # Third/Fork');
+});
+
 test.each(['', 'fork', 'https://github.com/new/fork', 'new/$&'])('%j is refused', async (name) => {
   const folder = await folderOf(files);
   expect(() => renameRepository(folder, name)).toThrow('expected OWNER/REPO');
