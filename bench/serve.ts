@@ -47,7 +47,7 @@ let readings = 0;
 let good = 0;
 
 async function read(signal: AbortSignal): Promise<LiveResult> {
-  readings++;
+  if (++readings % 25 === 0) console.error(`reading ${readings} of ${late}`);
   return judgeCluster(await readCluster(request, signal), request, true);
 }
 
