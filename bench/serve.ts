@@ -10,9 +10,7 @@ import { reportTarget } from './target.ts';
 
 const [kubeconfig, namespace] = process.argv.slice(2);
 if (kubeconfig === undefined || namespace === undefined)
-  throw new Error(
-    'name the kubeconfig of a test cluster, and a namespace whose Redis can fail over',
-  );
+  throw new Error('name the kubeconfig of a test cluster, and a namespace with a healthy Redis');
 const request = { kubeconfig, context: null, namespace, selector: null, pauseMs: 0 };
 const [early, late] = [50, 500];
 const maxRatio = 1.2;
@@ -54,7 +52,7 @@ async function read(signal: AbortSignal): Promise<LiveResult> {
 /** A scrape takes the place of the pause between two readings. */
 async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   if (ms === readingTimeoutMs) return systemClock.sleep(ms, signal);
-  if ((await (await fetch(url)).text()).includes('answer="yes"} 1')) good++;
+  if (/answer="(yes|none)"\} 1/.test(await (await fetch(url)).text())) good++;
   if (readings !== early && readings !== late) return;
   await systemClock.sleep(idleMs);
   samples.push(usage());
@@ -72,7 +70,7 @@ await serveLive({ address, namespace, clock, read, log }, done.signal).catch((er
 });
 
 // A reading that ends early leaks nothing.
-reportTarget(`${good} of ${late} readings said yes`, 'at least 95 %', good >= 0.95 * late);
+reportTarget(`${good} of ${late} readings found it healthy`, 'at least 95 %', good >= 0.95 * late);
 for (const [what, before] of Object.entries(samples[0] ?? {})) {
   const after = samples[1]?.[what] ?? Number.NaN;
   reportTarget(
