@@ -4,7 +4,7 @@
  * FLAGS go to every run and replace the measurement's own of the same name.
  * A published row is overwritten only when it ran as documented, or when `--page` names the file.
  * Exit 1 when a run did not end as expected; its report stays in the `--keep` folder.
- * `charts`, `clients`, `examples`, `groups` and `variations` have options of their own: see their files in measure/.
+ * `charts`, `clients`, `examples`, `groups`, `mutations` and `variations` have options of their own: see their files in measure/.
  */
 
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -19,6 +19,7 @@ import { measureExamples } from './measure/examples.ts';
 import { measureGroups } from './measure/groups.ts';
 import { openLabRuns } from './measure/lab-runs.ts';
 import { measurements } from './measure/measurements.ts';
+import { measureMutations } from './measure/mutations/command.ts';
 import { measureRestarts } from './measure/restarts.ts';
 import { type Result, summarize, withRow } from './measure/summary.ts';
 import { measureVariations } from './measure/variations.ts';
@@ -29,13 +30,14 @@ if (process.argv[2] === 'clients') process.exit(await measureClients(process.arg
 if (process.argv[2] === 'examples') process.exit(await measureExamples(process.argv.slice(3)));
 if (process.argv[2] === 'restarts') process.exit(await measureRestarts());
 if (process.argv[2] === 'groups') process.exit(await measureGroups(process.argv.slice(3)));
+if (process.argv[2] === 'mutations') process.exit(await measureMutations(process.argv.slice(3)));
 
 const { values, positionals } = parseOptions();
 const [name = '', ...extraFlags] = positionals;
 const measurement =
   measurements.get(name) ??
   usageError(
-    `name one of: charts, clients, examples, groups, restarts, variations, ${[...measurements.keys()].join(', ')}`,
+    `name one of: charts, clients, examples, groups, mutations, restarts, variations, ${[...measurements.keys()].join(', ')}`,
   );
 const runs = wholeNumber('runs', measurement.runs, 1);
 const jobs = wholeNumber('jobs', measurement.jobs ?? 1, 1);
