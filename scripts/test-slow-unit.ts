@@ -130,6 +130,7 @@ export const slowUnit: string[] = [
   'scripts/handover',
   'scripts/known-bad',
   'scripts/known-bad-recordings',
+  'scripts/mutations',
   'scripts/tutorial',
   'source/any-order',
   'source/gitops/render-release',

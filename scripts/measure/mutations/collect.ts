@@ -3,7 +3,9 @@
  * collected here is a function that can be called once for each mutation.
  */
 
-export { expect, vi } from 'vitest';
+import * as vitest from 'vitest';
+
+export const { expect, vi } = vitest;
 
 type Body = (...row: unknown[]) => unknown;
 
@@ -15,6 +17,7 @@ export interface Test {
 let tests: Test[] = [];
 let suites: { before: Body[]; after: Body[] }[] = [];
 let imports = 0;
+const finishers: Body[] = [];
 
 /** Evaluates the test file anew, and reuses the modules that it imports. */
 export async function collect(url: string): Promise<Test[]> {
@@ -50,12 +53,17 @@ export const test = withEach((name, body) => {
       await body();
     } finally {
       for (const hook of enclosing.flatMap(({ after }) => after).reverse()) await hook();
+      for (const hook of finishers.splice(0).reverse()) await hook();
     }
   };
   tests.push({ name, run });
 });
 
 export const it = test;
+
+export function onTestFinished(hook: Body): void {
+  finishers.push(hook);
+}
 
 export function beforeEach(hook: Body): void {
   suites.at(-1)?.before.push(hook);

@@ -63,7 +63,9 @@ function choose(args: string[]) {
       throw new Error(`--${option} ${values[option]}: expected a whole number`);
   const hasPaths = positionals.length > 0;
   const all = filesIn(hasPaths ? positionals : ['src/checker'], '.ts')
-    .filter((file) => positionals.includes(file) || decidesVerdict(file))
+    .filter(
+      (file) => positionals.some((path) => relative('.', path) === file) || decidesVerdict(file),
+    )
     .flatMap((file) => findMutations(file, readFileSync(file, 'utf8')));
   if (all.length === 0) throw new Error('no mutation there decides a verdict; name single files');
   const size = Number(values.sample ?? (hasPaths ? all.length : 100));

@@ -55,6 +55,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm run measure -- NAME': ['test/unit/scripts/measure.test.ts', 'can be planned'],
   'npm run measure -- charts': ['test/unit/scripts/measure-charts.test.ts', 'measureCharts('],
   'npm run measure -- clients': ['test/unit/scripts/measure.test.ts', 'clientRuns('],
+  'npm run measure -- mutations': ['test/unit/scripts/mutations.test.ts', 'measureMutations('],
   'npm run measure -- restarts': ['test/integration/faults/crash-race.test.ts', 'restartTimesMs('],
   'npm run measure -- examples': ['test/unit/scripts/examples.test.ts', 'exampleFlags('],
   'npm run measure -- variations --balanced': [
