@@ -1,12 +1,12 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { overBudget } from './scripts/test-budget.ts';
-import { slowUnit } from './scripts/test-slow-unit.ts';
-import { nightlyTag } from './scripts/test-tiers.ts';
+import { overBudget } from './scripts/test/budget.ts';
+import { slowUnit } from './scripts/test/slow-unit.ts';
+import { nightlyTag } from './scripts/test/tiers.ts';
 
 /**
- * One project for each kind of test; scripts/test-tiers.ts assigns them to the tiers. No retries.
+ * One project for each kind of test; scripts/test/tiers.ts assigns them to the tiers. No retries.
  *
  * Files that run the product run in parallel, because a run mostly waits. A scheduler
  * (test/support/machine) admits each run, so a test's duration includes its time in the queue.

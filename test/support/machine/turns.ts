@@ -1,4 +1,4 @@
-import { clock } from '../../../scripts/test-summary.ts';
+import { clock } from '../../../scripts/test/summary.ts';
 import { type Concurrency, concurrencies } from './admission.ts';
 
 /** One run of the product on the machine that the tests share; ms since its scheduler began. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createLinter } from 'actionlint';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { tiers } from '../../../scripts/test-tiers.ts';
+import { tiers } from '../../../scripts/test/tiers.ts';
 import { actionInputs } from '../../../src/action/input-table.ts';
 import { actionOutputs } from '../../../src/action/outputs.ts';
 import { nightlyText, requiredCheck, workflowText } from '../../../src/init/workflow-file.ts';

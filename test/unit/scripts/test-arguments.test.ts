@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { readArguments } from '../../../scripts/test-arguments.ts';
-import { tiers } from '../../../scripts/test-tiers.ts';
+import { readArguments } from '../../../scripts/test/arguments.ts';
+import { tiers } from '../../../scripts/test/tiers.ts';
 
 const afterChange = ['checks', 'unit', 'slow'];
 

@@ -1,9 +1,9 @@
 import { globSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { chooseOverBudget, foldersTestedBy, overBudget } from '../../../scripts/test-budget.ts';
-import { keepDurations, keptDurations } from '../../../scripts/test-durations.ts';
-import { slowUnit } from '../../../scripts/test-slow-unit.ts';
+import { chooseOverBudget, foldersTestedBy, overBudget } from '../../../scripts/test/budget.ts';
+import { keepDurations, keptDurations } from '../../../scripts/test/durations.ts';
+import { slowUnit } from '../../../scripts/test/slow-unit.ts';
 import { root } from '../../support/tool-program.ts';
 import { folderOf } from '../kube/manifest-files.ts';
 

@@ -5,7 +5,7 @@ import {
   changedFiles,
   readModules,
   slowAfterChange,
-} from '../../../scripts/test-selection.ts';
+} from '../../../scripts/test/selection.ts';
 import { root } from '../../support/tool-program.ts';
 import { folderOf } from '../kube/manifest-files.ts';
 

@@ -4,8 +4,8 @@ import {
   skippedFiles,
   slowestFiles,
   timeTable,
-} from '../../../scripts/test-summary.ts';
-import { parts } from '../../../scripts/test-tiers.ts';
+} from '../../../scripts/test/summary.ts';
+import { parts } from '../../../scripts/test/tiers.ts';
 
 test('each part has its time, and so have all together', () => {
   expect(

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
-import { slowUnit } from '../../../scripts/test-slow-unit.ts';
-import { nightlyTag, parts, selects, tiers } from '../../../scripts/test-tiers.ts';
+import { slowUnit } from '../../../scripts/test/slow-unit.ts';
+import { nightlyTag, parts, selects, tiers } from '../../../scripts/test/tiers.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 

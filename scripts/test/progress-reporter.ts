@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import type { Reporter, TestModule, TestSpecification } from 'vitest/node';
-import { durationsVariable } from './test-durations.ts';
-import { clock } from './test-summary.ts';
+import { durationsVariable } from './durations.ts';
+import { clock } from './summary.ts';
 
 const everyMs = 15_000;
 

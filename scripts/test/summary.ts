@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
-import type { Durations } from './test-durations.ts';
-import { type Part, type PartName, selects } from './test-tiers.ts';
+import type { Durations } from './durations.ts';
+import { type Part, type PartName, selects } from './tiers.ts';
 
 export interface PartResult {
   readonly part: PartName;

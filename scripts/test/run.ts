@@ -1,5 +1,5 @@
 /**
- * `npm test` runs the quick tier, `test:full` and `test:nightly` the rest (test-tiers.ts). All take
+ * `npm test` runs the quick tier, `test:full` and `test:nightly` the rest (tiers.ts). All take
  * `[PART…] [--changed [REF]] [--no-skip] [--may-skip FILE] [VITEST ARGS]`, which CONTRIBUTING.md
  * explains, and end with the line `N passed, N failed`. A part that this machine cannot run is
  * skipped with the reason.
@@ -17,21 +17,21 @@ import {
 } from 'node:fs';
 import { getPriority, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeError } from '../src/model/errors.ts';
-import { probeEmbedded } from '../src/provider/embedded/probe.ts';
-import { chromiumProgram } from '../test/browser/chromium-program.ts';
-import { turnsVariable } from '../test/support/machine/turns.ts';
-import { readArguments } from './test-arguments.ts';
-import { overBudget } from './test-budget.ts';
+import { describeError } from '../../src/model/errors.ts';
+import { probeEmbedded } from '../../src/provider/embedded/probe.ts';
+import { chromiumProgram } from '../../test/browser/chromium-program.ts';
+import { turnsVariable } from '../../test/support/machine/turns.ts';
+import { readArguments } from './arguments.ts';
+import { overBudget } from './budget.ts';
 import {
   type Durations,
   durationsFolder,
   durationsVariable,
   keepDurations,
   readDurations,
-} from './test-durations.ts';
-import { affectedTests, changedFiles, readModules, slowAfterChange } from './test-selection.ts';
-import { slowUnit } from './test-slow-unit.ts';
+} from './durations.ts';
+import { affectedTests, changedFiles, readModules, slowAfterChange } from './selection.ts';
+import { slowUnit } from './slow-unit.ts';
 import {
   failuresOf,
   type PartResult,
@@ -39,10 +39,10 @@ import {
   slowestFiles,
   timeTable,
   type VitestSummary,
-} from './test-summary.ts';
-import { type Part, type PartName, parts, tiers, vitestArguments } from './test-tiers.ts';
+} from './summary.ts';
+import { type Part, type PartName, parts, tiers, vitestArguments } from './tiers.ts';
 
-const root = join(import.meta.dirname, '..');
+const root = join(import.meta.dirname, '../..');
 const { chosen, isNamed, changed, noSkip, maySkip, rest } = readArguments(process.argv.slice(2));
 /** Null without `--changed`. */
 const change = changed && readChange(changed.ref);
@@ -130,7 +130,7 @@ async function vitest(name: PartName, printing: 'live' | 'held' = 'live'): Promi
         '--reporter=minimal',
         // Whole runs say why they are skipped or repeated, also when they pass.
         ...(part.needs ? ['--silent=false'] : []),
-        `--reporter=${join(root, 'scripts', 'progress-reporter.ts')}`,
+        `--reporter=${join(import.meta.dirname, 'progress-reporter.ts')}`,
         '--reporter=json',
         `--outputFile.json=${file}`,
         ...(files ?? []),

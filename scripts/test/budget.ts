@@ -4,11 +4,11 @@
  */
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Durations, keptDurations } from './test-durations.ts';
-import { slowUnit } from './test-slow-unit.ts';
+import { type Durations, keptDurations } from './durations.ts';
+import { slowUnit } from './slow-unit.ts';
 
-const root = join(import.meta.dirname, '..');
-const listFile = join(root, 'scripts', 'test-over-budget.txt');
+const root = join(import.meta.dirname, '../..');
+const listFile = join(import.meta.dirname, 'over-budget.txt');
 /** The budget is a share of the measured time, so that a slower machine chooses the same files. */
 const quickShare = 0.04;
 /** Any change in src/ can break it. */

@@ -1,7 +1,7 @@
 /** How long each test file took in its latest run. Git ignores the folder. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { PartName } from './test-tiers.ts';
+import type { PartName } from './tiers.ts';
 
 /** Milliseconds, by the test file's path from the root. */
 export type Durations = Readonly<Record<string, number>>;

@@ -1,4 +1,4 @@
-import { type PartName, parts, tiers } from './test-tiers.ts';
+import { type PartName, parts, tiers } from './tiers.ts';
 
 export interface TestArguments {
   readonly chosen: readonly PartName[];
