@@ -36,7 +36,7 @@ export async function* tryMutations(
         .catch((error) => ({ trials: [], failures: [String(error)] }));
       trials.push(...coverage.trials);
       for (const failure of coverage.failures)
-        warn(`left out, because it fails without a mutation: ${file}: ${failure}`);
+        warn(`left out, because it fails without a mutation: ${file}: ${failure.split('\n')[0]}`);
     }
     trials.sort((a, b) => a.cpuUs - b.cpuUs);
     let lastCatcher = '';

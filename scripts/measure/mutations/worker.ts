@@ -34,6 +34,8 @@ registerHooks({
   },
 });
 
+// Vitest's fake timers read their defaults from this global.
+Reflect.set(globalThis, '__vitest_worker__', { config: {} });
 Object.assign(globalThis, {
   mutationSwitch(id: number, replacement: boolean | string, value: unknown): unknown {
     if (Boolean(value) === replacement) return value;
