@@ -20,7 +20,7 @@ export function writeRefusal({ state }: LiveServer): string | null {
     (info) =>
       info.get('maxmemory_policy') === 'noeviction' &&
       Number(info.get('used_memory')) - Number(info.get('mem_not_counted_for_evict')) >
-        (Number(info.get('maxmemory')) || Infinity),
+        (Number(settings.maxmemory) || Infinity),
   );
   if (isFull) return 'it is over maxmemory (OOM)';
   const isFenced = lasts(

@@ -372,7 +372,7 @@ describe('servers that answer a port-forward', () => {
   const failedSave = { info: { rdb_last_bgsave_status: 'err' }, settings: stops };
   const full = {
     maxmemory_policy: 'noeviction',
-    maxmemory: `${9 * mib}`,
+    used_memory: `${101 * mib}`,
     mem_not_counted_for_evict: '0',
   };
   const guarded = {
@@ -389,7 +389,7 @@ describe('servers that answer a port-forward', () => {
     ],
     ['OOM', { info: full }, { info: { ...full, maxmemory_policy: 'allkeys-lru' } }],
     ['OOM', { info: full }, { info: { ...full, mem_not_counted_for_evict: `${2 * mib}` } }],
-    ['OOM', { info: full }, { info: { ...full, maxmemory: '0' } }],
+    ['OOM', { info: full }, { settings: { maxmemory: '0' } }],
     [
       'NOREPLICAS',
       {
