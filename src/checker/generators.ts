@@ -30,8 +30,9 @@ export function withClockSteps(history: History, events: readonly RunEvent[]): H
   const clockErrorUs = generators.clockErrorUs.map((us) => Math.min(0xffff_ffff, us + stepUs));
   return {
     ...history,
-    startUs: startUs.map((us) => us - stepUs),
-    endUs: endUs.map((us) => us + stepUs),
+    // An unsigned column would wrap around below zero and after 71 minutes.
+    startUs: new Float64Array(startUs).map((us) => us - stepUs),
+    endUs: new Float64Array(endUs).map((us) => us + stepUs),
     generators: { ...generators, clockErrorUs },
   };
 }

@@ -50,6 +50,10 @@ describe('a step of a generator’s clock', () => {
     expect(failedChecks(evaluate({ ...evidence, events }))).toContain('linearizable');
   });
 
+  test('that moves requests before the start of the run fails no check', () => {
+    expect(judged(stepped(8000)).verdict).toBe('inconclusive');
+  });
+
   test('of more than 2 s leaves too little evidence', () => {
     const evaluation = judged(stepped(-3000));
     expect(failedChecks(evaluation)).toEqual([]);
