@@ -144,3 +144,53 @@ test('a stage that was recorded before the one that it follows leaves the fault 
 test('a Sentinel is not contradicted by the role of the server in its pod', () => {
   expect(judged({ targets: [{ ...victim, role: 'sentinel' }] }).verdict).toBe('pass');
 });
+
+// biome-ignore format: one case in each line
+test.each([
+  ['kept failing on one of two targets', 'disk-full', 12, {}, 'inconclusive'],
+  ['may have failed unreported', 'disk-full', 12, { state: 'unreported' }, 'inconclusive'],
+  ['failed on another pod', 'disk-full', 12, { pod: 'redis-5' }, 'pass'],
+  ['failed before the fault', 'disk-full', 9, {}, 'pass'],
+  ['failed after the release', 'disk-full', 15, {}, 'pass'],
+  ['failed without a full disk', 'master-delete', 12, {}, 'pass'],
+])('a liveness probe that %s', (_, name, s, probe, verdict) => {
+  const targets = [victim, { ...victim, pod: 'redis-1', uid: 'uid-1' }];
+  const probes = [{ pod: victim.pod, state: 'failing', ...probe }];
+  const result = judged({ ...held, name, targets }, [at(s * 1000, { kind: 'unprobed', probes })]);
+  expect(result.verdict).toBe(verdict);
+  expect(result.observed.includes('may be incomplete')).toBe(probe.state === 'unreported');
+});
+
+test.each([
+  ["dropped the master's unsynced bytes", {}, 'pass'],
+  ['kept them', { dropped: false }, 'inconclusive'],
+  ["dropped only the replica's", { uid: 'uid-3' }, 'inconclusive'],
+  ["has only another fault's proof", { faultId: 'f2' }, 'inconclusive'],
+])('a power loss that %s', (_, change, verdict) => {
+  const targets = [victim, { ...victim, uid: 'uid-3', role: 'slave' }];
+  const proof = {
+    kind: 'unsynced-bytes',
+    faultId: 'f1',
+    uid: victim.uid,
+    dropped: true,
+    ...change,
+  };
+  expect(judged({ name: 'power-loss', targets }, [at(0, proof)]).verdict).toBe(verdict);
+});
+
+test.each([
+  ['was reached', {}, 'pass'],
+  ['was not reached', { reached: false }, 'inconclusive'],
+  ['was measured only in another fault', { faultId: 'f2' }, 'inconclusive'],
+])('a dose that %s', (_, change, verdict) => {
+  const dose = at(0, { kind: 'dose', faultId: 'f1', reached: true, ...change });
+  expect(judged({ dose: {} }, [dose]).verdict).toBe(verdict);
+});
+
+test('an early successor of one of two held pods leaves the fault unproven', () => {
+  const targets = [victim, { ...victim, pod: 'redis-1', uid: 'uid-1' }];
+  const pod = { ...podState(0, ipOf(0)), uid: 'uid-0b' };
+  expect(
+    judged({ ...held, targets }, [at(11_000, { kind: 'pod', part: 'redis', pod })]).verdict,
+  ).toBe('inconclusive');
+});

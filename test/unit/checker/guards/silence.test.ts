@@ -1,7 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { clockSteps } from '../../../../src/checker/guards/clock-steps.ts';
 import { coverageOf } from '../../../../src/checker/guards/coverage.ts';
-import { observerGuards, silences } from '../../../../src/checker/guards/silence.ts';
+import {
+  observerGuards,
+  silences,
+  silencesAfterWindows,
+} from '../../../../src/checker/guards/silence.ts';
 import type { Span } from '../../../../src/model/duration.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { serverView } from '../../topology/replication-world.ts';
@@ -84,4 +88,21 @@ test('a server that went away must be polled until its pod is gone', () => {
   const unseen = (event: RunEvent) => coverageOf([seen, event], 9e6)?.servers.get('uid-0');
   expect(unseen(at(2000, { kind: 'target-gone', pod: 'redis-0', uid: 'uid-0' }))).toHaveLength(1);
   expect(unseen(at(2000, { kind: 'pod-gone', name: 'redis-0', uid: 'uid-0' }))).toEqual([]);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['after the recovery and its window', {}, 0, 1],
+  ['without a recovery', { recoveredUs: null }, 1, 1],
+  ['before the recovery', { recoveredUs: 26e6 }, 1, 1],
+  ['in a window that never ended', { phase: { edge: 'begin' } }, 1, 0],
+  ['after another phase', { phase: { name: 'recover' } }, 1, 0],
+  ['that began within the window', { silence: blind(19, 25) }, 1, 0],
+  ['that lasts into the next fault', { silence: blind(22, 31) }, 1, 0],
+])('a silence %s', (_, { recoveredUs = 15e6, phase, silence = blind(22, 25) }, doubts, afterWindows) => {
+  const faults = [indexedFault({ endUs: 30e6 }), indexedFault({ id: 'f2', beginUs: 30e6 })];
+  const events = [at(20_000, { kind: 'phase', name: 'window', edge: 'end', ...phase }), silence];
+  const run = { events, faults, endUs: 100e6 };
+  expect(observerGuards(run, faults[0], recoveredUs)).toHaveLength(doubts);
+  expect(silencesAfterWindows(run)).toHaveLength(afterWindows);
 });

@@ -1,5 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
+import { hasFailedFault, mayBeUndecided } from '../../../../src/checker/undecided.ts';
+import { faultVerdicts } from '../../../../src/checker/verdict/fault-verdicts.ts';
+import { leftOutFailovers } from '../../../../src/checker/verdict/left-out.ts';
+import { notJudgedOf } from '../../../../src/checker/verdict/not-judged.ts';
+import { runVerdict } from '../../../../src/checker/verdict/run-verdict.ts';
+import { decide } from '../../../../src/checker/verdict/steps.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { FaultTarget } from '../../../../src/model/fault.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
@@ -7,7 +13,8 @@ import { check } from '../judging.ts';
 import { proven } from '../proven.ts';
 import { podState, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, plan, ranges, victim } from '../script-plan.ts';
-import { at, initial, request } from '../small-index.ts';
+import { at, indexedFault, initial, request, runIndexOf } from '../small-index.ts';
+import { finding } from './small-finding.ts';
 import { inSteps, mustFail, type Stage, stage } from './small-plan.ts';
 
 const judged = (events: readonly RunEvent[], asked = plan, operations: Operation[] = []) =>
@@ -141,4 +148,188 @@ describe('the cause of a loss', () => {
     const run = judged(events, plan, [request(), request({ id: 'b', startUs: 500_000, value: 2 })]);
     expect(check(run, 'counter-continuity').cause?.id).toBe('handover-without-write-pause');
   });
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['pass', 1, [], 'pass'],
+  ['pass', 0, ['broken'], 'inconclusive'],
+  ['fail', 0, [], 'fail'],
+  ['pass', 1, ['leftover'], 'error'],
+  ['fail', 1, ['leftover'], 'fail'],
+  ['pass', 1, ['infrastructure'], 'error'],
+])('checks that %s after %i of 1 faults, with the events %j: %s', (own, injected, kinds, verdict) => {
+  const run = runIndexOf(kinds.map((kind) => at(0, { kind, message: kind })));
+  expect(runVerdict(run, [finding('promotion', { verdict: own })], injected).verdict).toBe(verdict);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['a loss that either may have caused', {}, [], [], 'inconclusive inconclusive'],
+  ['a loss with a rollback in the second', {}, ['f2'], [], 'pass fail'],
+  ['a wrong answer in the first', {}, [], [0], 'fail pass'],
+  ['a wrong answer in each', {}, [], [0, 1], 'fail fail'],
+  ['a loss that names the first', { faultId: 'f1' }, [], [], 'fail pass'],
+  ['an excused loss', { expectedRed: true }, [], [], 'pass pass'],
+  ["a client library's loss", { client: 'ioredis' }, [], [], 'pass pass'],
+  ['no loss', { verdict: 'pass' }, [], [], 'pass pass'],
+  ['a failure that is not about data', { id: 'metrics' }, [], [], 'pass pass'],
+])('the verdicts of two faults after %s', (_, change, lossy, witnesses, verdicts) => {
+  const faults = [indexedFault({ endUs: 50e6 }), indexedFault({ id: 'f2', beginUs: 50e6 })];
+  const requests = [request({ startUs: 20e6 }), request({ id: 'b', startUs: 60e6 })];
+  const passes = faults.map(({ id }) => finding('promotion', { verdict: 'pass', faultId: id }));
+  const verdictOf = faultVerdicts(
+    { ...runIndexOf([], requests), faults },
+    { lost: [], witnesses: () => witnesses },
+    [...passes, finding('data-kept', change)],
+    new Set(faults.filter(({ id }) => lossy.includes(id))),
+  );
+  expect(`${verdictOf('f1')} ${verdictOf('f2')}`).toBe(verdicts);
+});
+
+describe('the verdict steps', () => {
+  const web = { kind: 'workload', name: 'web' };
+  const decided = (findings, change, finalStates = []) => {
+    const run = { ...runIndexOf([]), faults: [indexedFault()], ...change };
+    const context = { run, perFault: [], faultOf: () => undefined, lossyFaultIds: [], finalStates };
+    return decide(findings, context)['expected-failure'];
+  };
+  const neverInjected = { faults: [indexedFault({ injectedUs: null })] };
+
+  // biome-ignore format: one case in each line
+  test.each([
+    ['fail a workload that is down at the end', {}, ['fail']],
+    ['ask for no proof if no fault was injected', neverInjected, []],
+    ["ask for no proof that the report's release did not collect", { notApplicable: ['app-survives'] }, []],
+  ])('%s', (_, change, verdicts) => {
+    const findings = decided([], change, [{ subject: web, state: 'fails' }]);
+    expect(findings.map(({ verdict }) => verdict)).toEqual(verdicts);
+  });
+
+  test("do not meet a step's expected failure without its fault", () => {
+    const asked = { plan: inSteps({ mustFail: ['data-kept'] }) };
+    const verdictOf = (change) => decided([finding('data-kept')], change).at(-1).verdict;
+    expect([asked, { ...asked, ...neverInjected }].map(verdictOf)).toEqual(['pass', 'fail']);
+  });
+
+  test("let a snapshot's changes put only a deciding failure in doubt", () => {
+    const events = [at(0, { kind: 'snapshot-changes', message: 'a sidecar is missing' })];
+    const findings = [{}, { expectedRed: true }, { verdict: 'pass' }].map((one) =>
+      finding('promotion', one),
+    );
+    expect(decided(findings, { events }).map(({ adjustments }) => adjustments)).toEqual([
+      [{ step: 'snapshot-changes', from: 'fail', to: 'inconclusive' }],
+      undefined,
+      undefined,
+    ]);
+  });
+});
+
+describe('a workload that its check left out', () => {
+  const [web, mail] = ['web', 'mail'].map((name) => ({ kind: 'workload', name }));
+  const exemption = { type: 'down-before', check: 'app-survives', subject: web };
+
+  // biome-ignore format: one case in each line
+  test.each([
+    ['is judged if that check failed it elsewhere', {}, []],
+    ['is not judged by a pass elsewhere', { verdict: 'pass' }, [['f1', 'f2']]],
+    ['is not judged by another check', { id: 'routes-kept' }, [['f1', 'f2']]],
+    ["is not judged by another workload's failure", { subjects: [mail] }, [['f1', 'f2']]],
+  ])('%s', (_, change, listed) => {
+    const exemptions = ['f1', 'f1', undefined, 'f2'].map((faultId) => ({ ...exemption, faultId }));
+    const findings = [finding('app-survives', { subjects: [mail, web], ...change })];
+    expect(notJudgedOf(exemptions, findings).map(({ faultIds }) => faultIds)).toEqual(listed);
+  });
+});
+
+test.each([
+  [2, '1 of the 3 default failovers was left out'],
+  [1, '2 of the 3 default failovers were left out'],
+])('a run that gave up after %i failovers says so', (done, text) => {
+  expect(leftOutFailovers({ events: [at(0, { kind: 'left-out', done, planned: 3 })] })).toContain(
+    text,
+  );
+});
+
+test('an evaluation has no optional part for which the run has nothing', () => {
+  const parts = Object.keys(evaluate({ plan, topology: 'cluster', events: [], operations: [] }));
+  const optional =
+    'superseded notJudged attempts clients workloads routes probes eventLines projection untested confinement leftOut leftovers';
+  expect(optional.split(' ').filter((part) => parts.includes(part))).toEqual([]);
+});
+
+test('an evaluation lists what the run left out and left behind', () => {
+  const events = [
+    at(0, { kind: 'left-out', done: 1, planned: 2 }),
+    at(0, { kind: 'leftover', message: 'a volume' }),
+  ];
+  expect(judged(events)).toMatchObject({ leftOut: expect.any(String), leftovers: ['a volume'] });
+});
+
+test.each([
+  ['a fault that only began', false, [stage(100, 'inject')]],
+  ['an injected fault', true, fault(100)],
+  [
+    'an injected fault and one that only began',
+    true,
+    [...fault(100), stage(200, 'inject', { faultId: 'f2' })],
+  ],
+])('after %s, the data is judged: %s', (_, isJudged, events) => {
+  expect(judged(events).findings.some(({ id }) => id === 'data-kept')).toBe(isJudged);
+});
+
+describe('a run that is still under load', () => {
+  const stall = (ms) => at(ms, { kind: 'host', cpuPressure: 0, steal: 0, loopLagMs: 900 });
+  const lag = (ms, maxLagUs) => at(ms, { kind: 'generator', generator: 0, maxLagUs });
+  const upgrade = (ms) => stage(ms, 'inject', { faultId: 'f2', name: 'upgrade' });
+  const epoch = (ms, currentEpoch) =>
+    at(
+      ms,
+      viewEvent(1, ms, now, (_pod, _ms, server) => ({ ...server, currentEpoch })),
+    );
+
+  // biome-ignore format: one case in each line
+  test.each([
+    ['nothing', false, []],
+    ['a stall after the fault', true, [stall(12_000)]],
+    ['a stall in the baseline', true, [stall(7000)]],
+    ['a stall before the load', false, [stall(4000)]],
+    ['a stall before an earlier upgrade', false, [stall(7000), upgrade(8000)]],
+    ['a stall and a later upgrade', false, [stall(12_000), upgrade(13_000)]],
+    ['a silent observer', true, [at(12_000, { kind: 'blind' })]],
+    ['a late generator pod', true, [lag(12_000, 500_001)]],
+    ['a punctual generator pod', false, [lag(12_000, 500_000)]],
+    ['a generator pod that was late before the fault', false, [lag(7000, 500_001)]],
+    ['one election for one master', false, [epoch(0, 6), epoch(12_000, 7)]],
+    ['two elections for one master', true, [epoch(0, 6), epoch(12_000, 8)]],
+  ])('and has seen %s looks for a fault to repeat: %s', (_, looks, seen) => {
+    const events = [
+      at(5000, { kind: 'phase', name: 'load-before', edge: 'begin' }),
+      ...fault(10_000, { targets: [victim, { ...victim, role: 'slave' }] }),
+      ...seen,
+    ].sort((a, b) => a.atUs - b.atUs);
+    expect(mayBeUndecided({ topology: 'cluster', events })).toBe(looks);
+  });
+
+  test.each([
+    [50, ['one-pod'], true],
+    [50, [], false],
+    [5000, ['one-pod'], false],
+  ])(
+    'with an outage of 2 s, a budget of %i ms and the claims %j has failed: %s',
+    (outageBudgetMs, claims, hasFailed) => {
+      const operations = Array.from({ length: 21 }, (_, n) =>
+        request({ id: `o${n}`, startUs: n * 1e5, outcome: n % 20 === 0 ? 'ok' : 'rejected' }),
+      );
+      const asked = {
+        ...plan,
+        faults: { ...plan.faults, claims },
+        assert: { ...plan.assert, outageBudgetMs },
+      };
+      const events = proven([...cluster, ...fault(100), at(2001, { kind: 'note', text: '' })]);
+      expect(hasFailedFault({ plan: asked, topology: 'cluster', events, operations })).toBe(
+        hasFailed,
+      );
+    },
+  );
 });

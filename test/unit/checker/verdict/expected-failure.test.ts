@@ -80,3 +80,42 @@ test.each([
   );
   expect(other?.expectedRed === true).toBe(isExcused);
 });
+
+// biome-ignore format: one case in each line
+test.each([
+  ['excuses another failure', 'one-owner', {}, true],
+  ['excuses unread data', 'linearizable', unread, true],
+  ['excuses no contradiction', 'one-owner', { contradiction: 'sure' }, undefined],
+  ['excuses no fault that missed', 'fault-landed', unread, undefined],
+  ['does not mark a pass', 'one-owner', passing, undefined],
+  ['does not mark a superseded result', 'no-ghosts', { ...unread, decidedBy: 'f1.2' }, undefined],
+])('an expected breakdown with a loss %s', (_, id, change, isExcused) => {
+  const findings = [finding(id, change), finding('promotion'), finding('data-kept')];
+  const [other] = withExpectedFailure(mustFail('promotion', 'data-kept'), ['f1'], findings);
+  expect(other.expectedRed).toBe(isExcused);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['is met in its own fault', [{ faultId: 'f2' }], 'pass'],
+  ['is met in a repeat', [{ faultId: 'f2', ...unread }, { faultId: 'f2.2' }], 'pass'],
+  ['is not met in another fault', [{ faultId: 'f1' }], 'fail'],
+  ['is refuted by a repeat', [{ faultId: 'f2', ...unread, decidedBy: 'f2.2' }, { faultId: 'f2.2', ...passing }], 'fail'],
+])("a step's expected failure %s", (_, results, verdict) => {
+  const findings = results.map((result) => finding('promotion', result));
+  const steps = inSteps({}, { mustFail: ['promotion'] });
+  const own = withExpectedFailure(steps, ['f1', 'f2', 'f2.2'], findings).at(-1);
+  expect([own.verdict, 'note' in own]).toEqual([verdict, verdict === 'pass']);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['the named check allowed a loss', [finding('data-kept', { ...passing, dataLoss: 'allowed' })], true],
+  ['nothing was lost', [finding('data-kept', passing)], false],
+  ['another check allowed a loss', [finding('jobs-done', { ...passing, dataLoss: 'allowed' })], false],
+  ['the named check failed all the same', [finding('data-kept', { dataLoss: 'allowed' })], false],
+])('an unmet expectation mentions --loss only where it matters: %s', (_, findings, hasHint) => {
+  const all = [...findings, finding('promotion', passing)];
+  const { observed } = withExpectedFailure(mustFail('data-kept', 'promotion'), ['f1'], all).at(-1);
+  expect(observed.includes('--loss any')).toBe(hasHint);
+});

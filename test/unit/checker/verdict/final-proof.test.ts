@@ -61,3 +61,37 @@ test('a final failure that a stall puts in doubt is not told beside an earlier d
   expect(after('inconclusive')).toEqual([]);
   expect(after('pass')).toHaveLength(1);
 });
+
+// biome-ignore format: one case in each line
+test.each([
+  ['an excused failure of its whole check', 0, [{ ...excused, subjects: undefined }]],
+  ['an excused failure of another check', 1, [{ ...excused, id: 'promotion', subjects: undefined }]],
+  ['a pass and then an excused failure', 0, [found('f1', 'pass'), { ...excused, faultId: 'f2' }]],
+  ['an excused failure and then a doubt', 0, [excused, found('f2', 'inconclusive')]],
+])('after %s, a broken subject gets %i more findings', (_, count, judged) => {
+  expect(unprovenFindings(ending('fails'), judged, faults)).toHaveLength(count);
+});
+
+test('a run without a fault needs no proof', () => {
+  expect(unprovenFindings(ending('fails'), [], [])).toEqual([]);
+});
+
+test('only the finding of a probe names a probe', () => {
+  const states = [
+    ...ending('fails'),
+    { subject: { kind: 'worker', name: 'mail' }, state: 'fails' },
+  ];
+  expect(unprovenFindings(states, [], faults).map(({ probe }) => probe)).toEqual([
+    'cart',
+    undefined,
+  ]);
+});
+
+test.each([
+  ['another probe', true, {}],
+  ['all probes', false, { subjects: undefined }],
+  ['the servers', true, { id: 'promotion' }],
+])('with one broken probe, the trouble of %s has ended: %s', (_, ended, change) => {
+  const states = [...ending('works'), { subject: { ...cart, name: 'login' }, state: 'fails' }];
+  expect(hasEnded(states, found('f1', 'inconclusive', change))).toBe(ended);
+});
