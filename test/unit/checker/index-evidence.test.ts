@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { openLedgers } from '../../../src/checker/counter/ledgers.ts';
 import { historyOf } from '../../../src/checker/history.ts';
 import { indexEvidence } from '../../../src/checker/index-evidence.ts';
-import { worldAt } from '../../../src/checker/run-index.ts';
+import { during, faultOfOperation, isExisting, worldAt } from '../../../src/checker/run-index.ts';
 import type { PhaseName } from '../../../src/model/event/lifecycle.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
 import type { PodState } from '../../../src/model/kube/pod.ts';
@@ -117,6 +117,55 @@ describe('the index of a fault', () => {
       ['uid-0 uid-1', 'uid-0 uid-1 uid-2 uid-3'],
     ]);
   });
+  test('is held as its injection says, and confirmed only by targets that it hit', () => {
+    const missed = stage(40, 'missed', { targets: [{ ...victim, uid: 'uid-1' }] });
+    const fault = first(
+      stage(10, 'inject'),
+      stage(20, 'injected', { held: false }),
+      stage(30, 'landed', { targets: [victim] }),
+      missed,
+    );
+    expect([fault.held, [...fault.confirmed]]).toEqual([false, [victim.uid]]);
+  });
+  test.each([
+    ['its phase', phase(5, 'inject'), true],
+    ['a later phase', phase(25, 'inject'), false],
+    ['the end of a phase', phase(5, 'inject', 'end'), false],
+    ['another phase', phase(5, 'recover'), false],
+    ["another fault's phase", { ...phase(5, 'inject'), faultId: 'f0' }, false],
+  ])(
+    'without its first stage counts as injected only after its own phase: %s',
+    (_, event, begun) => {
+      const times = begun
+        ? { beginUs: 5000, injectedUs: 20_000 }
+        : { beginUs: 20_000, injectedUs: null };
+      expect(first(event, stage(20, 'injected'))).toMatchObject({ begun, ...times });
+    },
+  );
+  test.each([
+    ['restore', 'f1', 70_000],
+    ['backup', 'f1', 50_000],
+    ['restore', 'f2', 50_000],
+  ])('with a %s in %s has its recovery timed from %i µs', (task, faultId, us) => {
+    const job = at(70, { kind: 'drill-job', task, faultId });
+    expect(first(stage(10, 'inject'), stage(50, 'released'), job).releasedUs).toBe(us);
+  });
+  test.each([
+    ['its upgrade', {}, []],
+    ['a refused upgrade', { refusal: 'invalid' }, [victim]],
+    ['another upgrade', { faultId: 'f2' }, [victim]],
+  ])('has the right targets where an operator spared the pod in %s', (_, change, targets) => {
+    const rollout = {
+      kind: 'rollout',
+      faultId: 'f1',
+      refusal: null,
+      operator: { spared: [victim.uid] },
+      ...change,
+    };
+    expect(first(stage(10, 'inject', { targets: [victim] }), at(20, rollout)).targets).toEqual(
+      targets,
+    );
+  });
   test('expects what was there before', () => {
     const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
     const fault = first(
@@ -140,6 +189,60 @@ describe('the index of a run', () => {
     expect(runIndexOf([note(5), phase(7, 'audit'), note(9)]).endUs).toBe(9000);
     expect(runIndexOf([phase(7, 'report'), note(9)]).endUs).toBe(0);
   });
+  test('ends with its window only if it injects nothing', () => {
+    const endOf = (assertOnly) =>
+      runIndexOf([phase(5, 'window', 'end'), note(9)], [], (p) => ({
+        ...p,
+        faults: { ...p.faults, assertOnly },
+      })).endUs;
+    expect([true, false].map(endOf)).toEqual([5000, 9000]);
+  });
+  test('ends before a measurement, and keeps only its own events from then on', () => {
+    const events = [pod(5), at(6, { kind: 'measuring' }), pod(7), note(8)];
+    const run = indexEvidence({ plan, topology: 'cluster', events, operations: [] });
+    expect([run.endUs, run.events.map(({ kind }) => kind)]).toEqual([
+      5000,
+      ['pod', 'measuring', 'note'],
+    ]);
+  });
+  test.each([
+    [{ key: 'hits', master: '0-5460' }, '0-5460', true],
+    [{ key: 'hits', master: 'other' }, '0-5460', false],
+    [{ key: 'cart', master: 'other' }, '0-5460', true],
+    [{ key: 'hits' }, '0-5460', true],
+    [{ key: 'hits' }, '5461-10922', false],
+  ])('with the page %j has hits in shard %s: %s', (page, shard, covers) => {
+    const run = runIndexOf([at(0, initial('hits', 100)), at(0, { kind: 'app', page })]);
+    expect(run.covers(shard, 'hits')).toBe(covers);
+  });
+  test('keeps the time of an acknowledgement after two hours', () => {
+    expect([...runIndexOf([], [request({ endUs: 7200e6 })]).acknowledgedUs('hits')]).toEqual([
+      7200e6,
+    ]);
+  });
+  test('includes both ends in the events of a period', () => {
+    expect(during([1, 2, 3, 4].map(note), { beginUs: 2000, endUs: 3000 })).toEqual(
+      [2, 3].map(note),
+    );
+  });
+  test('puts a request down to the fault in which it ended, or to the nearest', () => {
+    const requests = [5, 25, 99].map((ms) => request({ id: `o${ms}`, startUs: ms * 1000 }));
+    const run = runIndexOf(
+      [stage(10, 'inject'), stage(20, 'inject', { faultId: 'f2' }), note(30)],
+      requests,
+    );
+    expect([0, 1, 2].map((index) => faultOfOperation(run, index).id)).toEqual(['f1', 'f2', 'f2']);
+  });
+  test.each([
+    [true, true, true],
+    [true, false, false],
+    [false, true, false],
+  ])(
+    'with existing %s and assertOnly %s only looked at an existing set-up: %s',
+    (existing, assertOnly, expected) => {
+      expect(isExisting({ plan: { setup: { existing }, faults: { assertOnly } } })).toBe(expected);
+    },
+  );
   test('knows the node timeout from a pod, the plan, or Redis’s default', () => {
     const told = (nodeTimeoutMs: number | null): RunEvent =>
       at(5, {

@@ -16,6 +16,7 @@ function loadOf({
   applied = {},
   endS = 50,
   node = 'n',
+  error = 'timeout',
   isRead = true,
 } = {}) {
   const operations = [];
@@ -30,7 +31,7 @@ function loadOf({
     for (let s = 1; s <= endS; s++) {
       const fails = away.some(([from, to]) => s >= from && s < to);
       const answer = fails
-        ? { outcome: 'indeterminate', value: null, error: 'timeout' }
+        ? { outcome: 'indeterminate', value: null, error }
         : { value: entries.length + 1, node };
       operations.push(request({ id: `${key}${s}`, key, startUs: s * 1e6, ...answer }));
       entries.push(
@@ -118,6 +119,8 @@ function judged({
 
 const takes = (s) => ({ hit: [[10, 9 + s]] });
 const frozen = (from, to) => ({ hit: [[from, to]], other: [[from, to]] });
+const everyOtherSecond = Array.from({ length: 20 }, (_, n) => [11 + 2 * n, 12 + 2 * n]);
+const refused = { hit: everyOtherSecond, other: everyOtherSecond, error: 'READONLY' };
 const usersApp = { events: [at(0, { kind: 'app', own: false })] };
 const unclaimed = { plan: { ...asked, faults: { ...plan.faults, claims: [] } } };
 const [lost, doubled] = [{ applied: { 20: 0 } }, { applied: { 20: 2 } }];
@@ -132,6 +135,8 @@ test.each([
   ['is later still', { client: takes(14), redis: takes(7) }, 'fail', 'took 14.0s'],
   ['is late where Redis failed that check', { client: takes(9), ofFault: [finding(outage)] }, 'inconclusive', 'Redis itself'],
   ['is late where Redis failed another', { client: takes(9), ofFault: [finding('no-ghosts'), finding(outage, { verdict: 'pass' })] }, 'fail', 'took 9.0s'],
+  ['keeps failing half of its requests', { client: refused }, 'fail', 'requests were refused'],
+  ['does so where Redis failed too', { client: refused, ofFault: [finding(outage)] }, 'inconclusive', 'Redis itself'],
   ['was not writing before the fault', { client: { other: [[3, 9]] } }, 'inconclusive', 'not writing other'],
   ['stopped before the fault', { client: { endS: 9 } }, 'inconclusive', /ended before the fault$/],
   ['stopped during the fault', { client: { endS: 11 } }, 'inconclusive', 'before the fault was over'],
@@ -146,6 +151,7 @@ test.each([
   ['lost a write, like Redis', { client: lost, ofData: [finding('data-kept')] }, 'inconclusive', 'Redis itself failed'],
   ['lost a write alone', { client: lost, ofData: [finding('data-kept', { verdict: 'pass' }), finding('one-owner')] }, 'fail', 'lost'],
   ["lost a write, like the user's app", { client: lost, run: usersApp, ofData: [finding('data-kept')] }, 'inconclusive', 'Redis itself failed'],
+  ['lost a write and has a duplicate', { client: { applied: { 20: 0, 30: 2 } } }, 'fail', 'twice'],
   ['lost nothing, unlike Redis', { ofData: [finding('data-kept')] }, 'pass', 'resumed'],
   ['has a duplicate where Redis lost keys', { client: doubled, ofData: [finding('data-kept')] }, 'fail', 'twice'],
   ['has a duplicate, like the built-in app', { client: doubled, ofData: [finding('data-kept'), finding('no-duplicates')] }, 'inconclusive', 'Redis itself failed'],
@@ -159,7 +165,7 @@ test.each([
 
 describe("Redis's own outage", () => {
   const pods = (change) => ({ generators: { pods: [], stalls: [], clockErrorUs: 0, ...change } });
-  const lostPod = { keys: new Set(['hit']), unreported: 1, reportedUntilUs: 11e6 };
+  const lostPod = { keys: new Set(['hit']), unreported: 1, reportedUntilUs: 20e6 };
 
   // biome-ignore format: one case in each line
   test.each([
@@ -187,6 +193,7 @@ test.each([
 test.each([
   ['stayed away beyond the budget', takes(9), undefined],
   ['did not recover', takes(99), undefined],
+  ['stayed away beyond the budget and lost 1 write', { ...takes(9), ...lost }, 'sure'],
   ['lost 1 write', lost, 'sure'],
   ['applied 2 writes twice', { applied: { 10: 2, 11: 2 } }, 'sure'],
 ])('an unclaimed fault excuses only the outages of a client: it %s', (text, client, contradiction) => {
@@ -225,6 +232,7 @@ test.each([
 test.each([
   ['a loss in the first', lost, ['fail', 'pass']],
   ['a duplicate in the second', { applied: { 40: 2 } }, ['pass', 'fail']],
+  ['a duplicate in each', { applied: { 20: 2, 40: 2 } }, ['fail', 'fail']],
   ['an unread ledger', { isRead: false }, ['inconclusive', 'inconclusive']],
 ])("a client's two faults after %s", (_, client, verdicts) => {
   const { faults } = judged({ faults: twoFaults('f2'), client }).result;
@@ -242,4 +250,46 @@ test.each([
   ['beside a long outage', { client: { ...lost, ...takes(9) } }, false],
 ])('whether the advice blames only Redis for a loss %s', (_, story, blamesRedis) => {
   expect(judged(story).result.advice.startsWith('Redis acknowledged')).toBe(blamesRedis);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['the longer one', [[10, 12], [30, 34]], 5000],
+  ['a shorter one without an end', [[10, 20], [45, 51]], 6000],
+  ['the only measured one', [[3, 10], [30, 34]], 5000],
+])("a client's outage over two faults is %s", (_, hit, ms) => {
+  expect(judged({ faults: twoFaults('f2'), client: { hit } }).result.outageMs).toBe(ms);
+});
+
+test('the evidence has the four results of a pass, and only the bad one of a failure', () => {
+  const lines = [{}, takes(9)].map((client) => judged({ client }).finding.evidence.length);
+  expect(lines).toEqual([4, 1]);
+});
+
+describe('a consumer that pauses for 12 s in the first of two faults', () => {
+  const { events, operations } = loadOf({ hit: [] });
+  const jobs = operations.map(({ id, startUs }) => {
+    const doneMs = startUs >= 10e6 && startUs < 22e6 ? 22_000 : startUs / 1000 + 5;
+    return [id, 51_000 - doneMs];
+  });
+  const deliveries = at(51_000, { kind: 'deliveries', instance: 'a', first: 0, jobs, idleMs: 0 });
+  const story = {
+    faults: twoFaults('f2'),
+    run: { plan: { ...asked, load: { ...asked.load, workload: 'queue' } } },
+    evidence: { operations, events: [...events, deliveries] },
+  };
+  const inRedis = (faultId) => ({ ofData: [finding('consumers-resume', { faultId })] });
+
+  // biome-ignore format: one case in each line
+  test.each([
+    ['fails that fault', {}, ['fail', 'pass']],
+    ['is not blamed if the built-in consumer paused too', inRedis('f1'), ['inconclusive', 'pass']],
+    ['is blamed if that paused in the other fault', inRedis('f2'), ['fail', 'pass']],
+    ['is not blamed for faults that missed', { landed: 'inconclusive' }, ['inconclusive', 'inconclusive']],
+  ])('%s', (_, change, verdicts) => {
+    const { result, finding: own } = judged({ ...story, ...change });
+    expect(result.faults.map(({ verdict }) => verdict)).toEqual(verdicts);
+    expect('consumerPauseMs' in result.faults[0]).toBe(!change.landed);
+    expect(/stopped consuming beyond the budget$/.test(own.headline)).toBe(verdicts[0] === 'fail');
+  });
 });

@@ -96,6 +96,7 @@ describe('numbered events', () => {
       missingEvents([line(1, 3000, body), line(2, ms, body), line(3, 4000, report)]);
     expect(back(2000, host)).toBeNull();
     expect(back(1999, host)).toContain('it was 1.999 s after it had been 3.000 s');
+    expect(back(1000, { kind: 'generator', generator: 1 })).toBeNull();
     // views are told when they are complete
     expect(back(1000, { kind: 'note', text: '' })).toBeNull();
   });

@@ -129,6 +129,15 @@ describe('load-sufficient', () => {
       'the run ended before the set-up had recovered',
     ]);
   });
+  test('needs no load after a recovery that the run gave up on', () => {
+    expect(judged(operations, [sample(), at(30_000, { kind: 'gave-up' })], never).verdict).toBe(
+      'pass',
+    );
+  });
+  test("needs no requests for a replica's keys", () => {
+    const replica = { targets: [{ ...victim, role: 'slave' }] };
+    expect(judged(operations, [sample()], recoveredAt20, replica).verdict).toBe('pass');
+  });
   test('needs 40 acknowledged requests per key before the fault', () => {
     expect(judged(first('k1', 40)).verdict).toBe('pass');
     expect(unmet(first('k1', 39))).toEqual([

@@ -7,6 +7,7 @@ import {
 import { at, indexedFault, initial, request, runIndexOf } from '../small-index.ts';
 import {
   bareIndex,
+  containerOf,
   endedWith,
   podAt,
   span,
@@ -19,9 +20,9 @@ const saying = (text) => text && expect.stringContaining(text);
 
 // biome-ignore format: one case in each line
 test.each([
-  ['waits for a set-up that it has not seen', [], unlistedFrom(0, 101), expect.any(String)],
-  ['does not wait for a crash to pass', [podAt(1, 0, { ...endedWith(1, 5), state: 'waiting', reason: 'CrashLoopBackOff' })], unlistedFrom(0, 0), null],
-  ['needs only recent polls after the first', [], { faults: [indexedFault()] }, null],
+  ['waits for a pod that has only just become ready', [podAt(99.5, 0, containerOf())], {}, saying('ready for only')],
+  ['does not wait for a crash to pass', [podAt(1, 0, { ...endedWith(1, 5), state: 'waiting', reason: 'CrashLoopBackOff' })], {}, null],
+  ['needs only recent polls after the first', [podAt(9.5, 0, containerOf())], { faults: [indexedFault()] }, null],
   ['waits for those polls', [], { faults: [indexedFault()], ...unlistedFrom(90, 101) }, 'no recent poll of the pods'],
 ])('before a fault, the run %s', (_, events, change, expected) => {
   expect(baselineShortfall(bareIndex(events, change))).toEqual(expected);
@@ -40,6 +41,7 @@ describe('after a fault at 10 s, the run', () => {
     ['waits for nothing without load', [], {}, null, null],
     ['waits for the rest of the window', [violationsFrom(11, 'link'), violationsFrom(20)], { endUs: 24e6 }, null, 'healthy for only 4.0s'],
     ['waits for a whole window after a gap in its polls', [], unlistedFrom(90, 97), null, 'healthy for only 3.0s'],
+    ['does not wait for an old gap in its polls', [], unlistedFrom(60, 70), null, null],
     ['does not wait for a failure to pass', [violationsFrom(11, 'link')], {}, null, null],
     ['waits for a slow load', [], {}, served(39, 100), '39 of 40'],
     ['does not wait for an outage to pass', usersApp, {}, served(39, 90), null],

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { needsBaseRoutes } from '../../../../src/checker/compare-routes.ts';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import { hasFailedFault, mayBeUndecided } from '../../../../src/checker/undecided.ts';
 import { faultVerdicts } from '../../../../src/checker/verdict/fault-verdicts.ts';
@@ -212,11 +213,18 @@ describe('the verdict steps', () => {
     expect([asked, { ...asked, ...neverInjected }].map(verdictOf)).toEqual(['pass', 'fail']);
   });
 
+  test('do not excuse a possible contradiction that a fault causes by design', () => {
+    const asked = { plan: { ...plan, faults: { ...plan.faults, name: 'delete-with-claim' } } };
+    const [result] = decided([finding('one-owner', { contradiction: 'possible' })], asked);
+    expect([result.verdict, result.expectedRed]).toEqual(['inconclusive', undefined]);
+  });
+
   test("let a snapshot's changes put only a deciding failure in doubt", () => {
     const events = [at(0, { kind: 'snapshot-changes', message: 'a sidecar is missing' })];
     const findings = [{}, { expectedRed: true }, { verdict: 'pass' }].map((one) =>
       finding('promotion', one),
     );
+    expect(decided(findings, { events })[1].verdict).toBe('fail');
     expect(decided(findings, { events }).map(({ adjustments }) => adjustments)).toEqual([
       [{ step: 'snapshot-changes', from: 'fail', to: 'inconclusive' }],
       undefined,
@@ -332,4 +340,16 @@ describe('a run that is still under load', () => {
       );
     },
   );
+});
+
+test.each([
+  ['reaches the master', { outcome: 'master' }, false, false],
+  ['reaches a replica', { outcome: 'replica' }, false, true],
+  ['lets a tool reach a replica', { outcome: 'replica' }, true, false],
+  ['is refused', { outcome: 'refused' }, true, true],
+  ['is refused, but does not count', { outcome: 'refused', counts: false }, false, false],
+])('whether the base is asked about a route that %s', (_, route, isTool, isAsked) => {
+  const working = { outcome: 'master', counts: true };
+  const clients = [{ routes: [working] }, { isTool, routes: [working, { ...working, ...route }] }];
+  expect(needsBaseRoutes([at(0, { kind: 'routes', faultId: null, clients })])).toBe(isAsked);
 });

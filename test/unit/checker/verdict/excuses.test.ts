@@ -16,7 +16,7 @@ import {
 import { lostPower, lostZone } from '../../../../src/checker/lost-power.ts';
 import { responsibleFault } from '../../../../src/checker/responsible-fault.ts';
 import { withDoubts } from '../../../../src/checker/verdict/doubts.ts';
-import { withRepeats } from '../../../../src/checker/verdict/repeats.ts';
+import { isRepeatable, withRepeats } from '../../../../src/checker/verdict/repeats.ts';
 import { isUndecidedByStall, laterRunSettles } from '../../../../src/checker/verdict/second-run.ts';
 import { victim } from '../script-plan.ts';
 import { at, indexedFault } from '../small-index.ts';
@@ -289,6 +289,33 @@ describe('a repeat', () => {
     ['after two masters beyond the deadline', seen([], ...Array(9).fill([twoMasters]), [])],
     ['after two owners in a recovered set-up', seen([], [], [{ ...missing, contradiction: true }])],
   ])('does not decide %s', (_, change) => expect(decidedBy(change)).toBeUndefined());
+
+  test.each([
+    ['stall', true],
+    ['unobserved', false],
+  ])('is started for the doubt %s: %s', (doubt, isStarted) => {
+    const account = { fault: indexedFault(), recovery: { ...seen([], []), baseUs: 10e6 } };
+    expect(isRepeatable(bareIndex([]), account, finding(outage, { ...open, doubt }))).toBe(
+      isStarted,
+    );
+  });
+
+  test('that never came back is not decided by the first attempt, which did', () => {
+    const perFault = [
+      ['f1', []],
+      ['f1.2', [missing]],
+    ].map(([id, atEnd]) => ({
+      fault: indexedFault({ id }),
+      recovery: { ...seen([], atEnd), baseUs: 10e6 },
+    }));
+    const passes = [outage, 'fault-landed', 'load-sufficient'].map((id) =>
+      finding(id, { ...passed, faultId: 'f1' }),
+    );
+    const findings = [...passes, finding(outage, { ...stalled, faultId: 'f1.2' })];
+    expect(withRepeats(findings, { run: bareIndex([]), perFault, hasEnded: () => true })).toEqual(
+      findings,
+    );
+  });
 });
 
 describe('the doubt, which decides whether a repeat may help,', () => {
