@@ -185,3 +185,63 @@ test('data that a joint group lost is no contradiction, so it counts only if cla
   expect(storageOf({ ...run, faults }).ofKey('hits')).toBeNull();
   expect(storageOf({ ...run, faults: [indexedFault({})] }).ofKey('hits')).not.toBeNull();
 });
+
+const newcomerAt = (seconds: number) => viewAt(seconds, serverView(7, 0));
+const survivor = offsets(1, 20, 8);
+const changed = (events: RunEvent[], change: object) =>
+  events.map((one) => ({ ...one, ...change }));
+
+test.each([
+  ['the offsets name no stream', 'unknown', 12.5, changed(lagging, { replicationId: undefined })],
+  [
+    "the master's offsets are from its time as a replica",
+    'unknown',
+    12.5,
+    changed(lagging, { role: 'slave' }),
+  ],
+  ['only another master has offsets', 'unknown', 12.5, changed(survivor, { role: 'master' })],
+  [
+    "the master's offsets begin after the write",
+    'no',
+    12.5,
+    [...offsets(0, 15).slice(13), ...survivor],
+  ],
+  [
+    "the master's only offset is from after its term",
+    'unknown',
+    15,
+    [...offsets(0, 17).slice(17), ...survivor],
+  ],
+  ["the master's offsets end just before the write", 'no', 12.5, [...offsets(0, 12), ...survivor]],
+  [
+    "the survivor's next offset comes too late",
+    'unknown',
+    12.5,
+    [...ofVictims, ...survivor.slice(16)],
+  ],
+  ['a new replica has no offsets', 'unknown', 12.5, [...lagging, newcomerAt(11)]],
+  ['that replica came after the write', 'no', 12.5, [...lagging, newcomerAt(13)]],
+  ['that replica had gone before the group', 'no', 12.5, [...lagging, newcomerAt(1)]],
+  [
+    'that replica never answered',
+    'no',
+    12.5,
+    [...lagging, viewAt(11, unreachable(serverView(7, 0)))],
+  ],
+  ['only the master had it, on a claim', 'no', 12.5, [...lagging, ...disks(true, false)]],
+])('whether a replica had a write if %s: %s', (_, copied, seconds, events) => {
+  expect(windowsOf(runOf(events))[0]?.copiedAt(us(seconds)).copied).toBe(copied);
+});
+
+test.each([
+  ['only paused a replica', { name: 'process-pause' }],
+  ['took a master too', { targets: faults.flatMap(({ targets }) => targets) }],
+])('the risk begins with a first fault that %s', (_, change) => {
+  const [window] = windowsOf(runOf(lagging, {}, 'returned'), { ...first, ...change });
+  expect([window?.fromUs, window?.copiedAt(us(12.5)).copied]).toEqual([us(8.5), 'no']);
+});
+
+test('a silent master may lose writes until its demotion, and a master after the recovery none', () => {
+  const run = runOf([viewAt(27, serverView(0, 1)), viewAt(40, serverView(2, null))]);
+  expect(windowsOf(run).map(({ toUs }) => toUs)).toEqual([us(27), us(30)]);
+});

@@ -4,7 +4,8 @@ import { dataKeptFinding } from '../../../../src/checker/data/data-kept.ts';
 import { oneOwnerFinding } from '../../../../src/checker/data/one-owner.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import { worldOf } from '../../topology/replication-world.ts';
-import { at, indexedFault, runIndexOf } from '../small-index.ts';
+import { at, indexedFault, initial, runIndexOf } from '../small-index.ts';
+import { fullCache } from './loss/events.ts';
 import { finalRead } from './page/page-index.ts';
 
 /** Goal: what follows from the owners and addresses to which new clients were led. */
@@ -81,4 +82,28 @@ test.each([
   });
   expect(found.verdict).toBe(verdict);
   expect(found.observed.includes('give the machine more CPU')).toBe(verdict !== 'fail');
+});
+
+const gone = (change: Partial<CanaryRead> = {}) => read({ value: null, ...change });
+
+test.each([
+  ['goes between two reads', 'pass', [read(), gone()]],
+  ['goes before the reads', 'pass', [gone(), gone()]],
+  ['goes, and a pod does not answer', 'inconclusive', [read(), gone(), silent('pod')]],
+  ['is missing at a second owner', 'fail', [read(), gone({ owner: 'm@there' })]],
+  [
+    'is missing at an owner without an id',
+    'fail',
+    [read({ owner: '@here' }), gone({ owner: '@there' })],
+  ],
+  ['is lower than before', 'fail', [read({ expected: '2' })]],
+  [
+    'goes from another owner than the audit found',
+    'fail',
+    [finalRead(1), gone({ owner: 'm@there' })],
+  ],
+])('a counter in a full cache %s: %s', (_, verdict, reads) => {
+  expect(
+    oneOwnerFinding(runIndexOf([at(0, initial('hits', 1)), fullCache(), ...reads])).verdict,
+  ).toBe(verdict);
 });

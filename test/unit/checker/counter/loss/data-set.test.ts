@@ -213,3 +213,233 @@ test.each<[string, RunEvent[], string[]]>([
   const { verdict, exemptions = [] } = judged(events, { requested: false }).finding;
   expect([verdict, exemptions.map(({ type }) => type)]).toEqual(['pass', types]);
 });
+
+describe('40 missing keys', () => {
+  const full = { usedMemoryBytes: 100, evictedKeys: 0 };
+  const later = (event: RunEvent) => ({ ...event, atUs: 6e6 });
+  const old = (change = {}) =>
+    evicting('before', { ...full, pod: 'kv-0', runId: 'old', ...change });
+  const roomy = (stage: KeyspaceEvent['stage'], change = {}) =>
+    evicting(stage, { evictedKeys: 0, ...change });
+
+  test.each<[string, string, RunEvent[], Partial<DataVerifiedEvent>?]>([
+    ['another shard evicted 40', 'fail', [evicting('after', { shard: 'other' })]],
+    [
+      'their slots moved, and another shard evicted 40',
+      'pass',
+      [evicting('after', { shard: 'other' })],
+      { movedTo: 'other' },
+    ],
+    ["another shard's full master stopped", 'fail', [old({ shard: 'other' }), roomy('after')]],
+    ['40 evictions are counted with the verification', 'pass', [later(evicting('verified'))]],
+    ['they are counted only later', 'fail', [later(evicting('after'))]],
+    [
+      "they are counted with the next fault's verification",
+      'fail',
+      [later(evicting('verified', { faultId: 'f2' }))],
+    ],
+    [
+      '30 are counted twice',
+      'fail',
+      [30, 30].map((evictedKeys) => evicting('after', { evictedKeys })),
+    ],
+    [
+      '30 are counted, and 10 after a reset',
+      'pass',
+      [30, 10].map((evictedKeys) => evicting('after', { evictedKeys })),
+    ],
+    ['a full master is not asked again', 'pass', [evicting('after', full)]],
+    ['it is asked again and has evicted none', 'fail', [evicting('verified', full)]],
+    ['it may not evict', 'fail', [evicting('after', { ...full, maxmemoryPolicy: 'noeviction' })]],
+    [
+      'a full master keeps running and evicts none',
+      'fail',
+      [evicting('before', full), evicting('after', full), roomy('verified')],
+    ],
+    ['a full master stops', 'pass', [old(), roomy('verified')]],
+    ['a full master that may not evict stops', 'fail', [old({ maxmemoryPolicy: 'noeviction' })]],
+    ['its successor is far from full', 'fail', [old(), roomy('after')]],
+    [
+      'its successor has as much data under a higher limit',
+      'pass',
+      [old(), roomy('after', { ...full, maxmemoryBytes: 900 })],
+    ],
+    [
+      'its successor is full under a lower limit',
+      'pass',
+      [old(), roomy('after', { maxmemoryBytes: 10 }), roomy('verified')],
+    ],
+  ])('on a master if %s: %s', (_, verdict, servers, read) => {
+    expect(judged([...servers, master({ missing: 40, ...read })]).finding.verdict).toBe(verdict);
+  });
+
+  test.each([
+    ['it evicted 40 itself', 'pass', { pod: 'kv-0', master: false }],
+    ['another replica did', 'fail', { pod: 'kv-2', master: false }],
+    ['it evicted 20 as a master', 'fail', { pod: 'kv-0', evictedKeys: 20 }],
+  ])('on a replica if %s: %s', (_, verdict, change) => {
+    expect(
+      judged([evicting('after', change), master(), replica({ missing: 40 })]).finding.verdict,
+    ).toBe(verdict);
+  });
+
+  test.each([
+    ['stopped', 'pass', {}, [roomy('before', { faultId: 'f0' })]],
+    ['kept running', 'fail', {}, [roomy('after')]],
+    ['stopped in another fault', 'fail', { id: 'f2' }, []],
+    ['is of another shard', 'fail', { targets: [victim] }, []],
+  ])('after maxmemory, whose master %s: %s', (_, verdict, change, events) => {
+    const { run, canaries } = judged([roomy('before'), ...events, master({ missing: 40 })]);
+    const faults = [
+      indexedFault({ id: 'f0' }),
+      indexedFault({ name: 'maxmemory', targets: [{ ...victim, shard }], ...change }),
+    ];
+    expect(withDataSet(canaries, { ...run, faults }, []).verdict).toBe(verdict);
+  });
+
+  test.each([
+    ['a replica evicted', { master: false }, {}],
+    ['another shard evicted', { shard: 'other' }, {}],
+    ['eviction began before the next fault', { faultId: 'f2' }, {}],
+    ['only a replica lacks them', {}, { master: false }],
+    ['they are all there', {}, { missing: 0 }],
+  ])('give no warning if %s', (_, server, read) => {
+    expect(
+      evictionBeforeFault({
+        events: [evicting('before', server), master({ missing: 40, ...read })],
+      }),
+    ).toEqual([]);
+  });
+});
+
+test('keys without a TTL may be evicted if one of the masters evicts any key', () => {
+  const servers = [
+    evicting('before'),
+    evicting('after', { maxmemoryPolicy: 'allkeys-lru', evictedKeys: 5000 }),
+  ];
+  expect(judged([...servers, master({ missing: 5000 })]).finding.verdict).toBe('pass');
+});
+
+test.each([{ shard: 'other' }, { movedTo: 'other' }, { faultId: 'f0' }, { master: false }])(
+  "a loss on a server with %j does not excuse a replica's",
+  (change) => {
+    const other = master({ missing: 3, recovered: false, ...change });
+    expect(judged([other, master(), replica({ missing: 3 })]).finding.verdict).toBe('fail');
+  },
+);
+
+test.each([
+  ['only a replica is read', 'inconclusive', [replica({ missing: 3 })]],
+  [
+    'the master is not read after the last fault',
+    'inconclusive',
+    [master(), master({ faultId: 'f2', error: 'timeout' })],
+  ],
+  [
+    'a read breaks off, and the last one is whole',
+    'pass',
+    [master({ missing: 3, error: 'timeout' }), master({ faultId: 'f2' })],
+  ],
+])('%s: %s', (_, verdict, events) => {
+  const { finding } = judged(events);
+  expect([finding.verdict, finding.exemptions]).toEqual([verdict, undefined]);
+});
+
+test('an unread replica is a note only with --data, and the reason for no verification is given', () => {
+  const events = [master(), replica({ error: 'NOPERM' })];
+  expect(judged(events).finding.note).toContain('NOPERM');
+  expect(judged(events, { requested: false }).finding.note).toBeUndefined();
+  expect(judged([master({ error: 'NOPERM' })]).finding.observed).toContain('NOPERM');
+  expect(judged([master({ missing: 1, recovered: false })]).finding.observed).toContain(
+    'before any recovery',
+  );
+});
+
+test.each(['fail', 'inconclusive'] as const)(
+  "a whole data set leaves the canaries' %s as it is",
+  (verdict) => {
+    const { run, canaries } = judged([master()]);
+    expect(withDataSet({ ...canaries, verdict }, run, [])).toMatchObject({
+      verdict,
+      observed: canaries.observed,
+    });
+  },
+);
+
+test.each([
+  [100, 'pass'],
+  [99, 'fail'],
+])(
+  'a rewrite lost 100 µs after one of two windows, with a clock error of %i µs: %s',
+  (errorUs, verdict) => {
+    const { run, canaries } = judged([
+      at(0, { kind: 'clock', offsetUs: 0, errorUs }),
+      master({ stale: [{ keys: 1, fromUs: 900, toUs: 901 }] }),
+    ]);
+    expect(
+      withDataSet(canaries, run, [
+        { fromUs: 0, toUs: 1 },
+        { fromUs: 700, toUs: 800 },
+      ]).verdict,
+    ).toBe(verdict);
+  },
+);
+
+test.each([
+  ['a master lacks keys', undefined, ['sample-missing'], [master({ missing: 1 })]],
+  [
+    'a shard without a canary lacks keys',
+    'possible',
+    ['sample-missing'],
+    [master({ missing: 1, shard: '90-99' })],
+  ],
+  [
+    'such a shard loses a rewrite',
+    undefined,
+    [],
+    [master({ shard: '90-99', stale: [{ keys: 1, fromUs: 0, toUs: 1 }] })],
+  ],
+  ['a value changes', 'sure', [], [master({ changed: 1 })]],
+  [
+    'only a replica lacks moved keys',
+    'sure',
+    ['sample-missing'],
+    [master({ movedTo: '0-9' }), replica({ movedTo: '0-9', missing: 1 })],
+  ],
+  [
+    'only moved keys are missing',
+    undefined,
+    ['key-missing'],
+    [master({ pod: 'kv-6', movedTo: '0-9', missing: 1 })],
+  ],
+  [
+    'keys that stayed are missing too',
+    undefined,
+    ['sample-missing'],
+    ['kv-6', 'kv-1'].map((pod) => master({ pod, movedTo: pod, missing: 1 })),
+  ],
+])('after a joint group %s: the contradiction is %s', (_, contradiction, kinds, reads) => {
+  const servers = [{}, { pod: 'kv-6', shard: '0-9' }].map((one) =>
+    evicting('after', { ...one, evictedKeys: 0 }),
+  );
+  const { run, canaries } = judged([...servers, ...reads]);
+  const finding = withDataSet(
+    canaries,
+    { ...run, faults: [indexedFault({ traits: { joint: true } })] },
+    [],
+  );
+  expect([finding.contradiction, finding.symptoms?.map(({ kind }) => kind)]).toEqual([
+    contradiction,
+    kinds,
+  ]);
+});
+
+test('sums the losses of the masters after the first fault that lost keys', () => {
+  const reads = [
+    master({ missing: 1 }),
+    master({ pod: 'kv-2', shard: 'other', missing: 2 }),
+    replica({ missing: 4 }),
+    master({ faultId: 'f2', missing: 8 }),
+  ];
+  expect(judged(reads).finding.observed).toContain('3 are missing and 0 changed on 2 masters');
+});

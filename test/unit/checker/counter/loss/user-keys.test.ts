@@ -1,9 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { allowsAnyLoss, withAllowedLoss } from '../../../../../src/checker/data/allowed-loss.ts';
 import { dataKeptFinding } from '../../../../../src/checker/data/data-kept.ts';
 import { withUserKeys } from '../../../../../src/checker/data/user-keys.ts';
 import type { RunIndex } from '../../../../../src/checker/run-index.ts';
 import type { KeyspaceEvent } from '../../../../../src/model/event/keyspace.ts';
 import { at, indexedFault, initial, request, runIndexOf } from '../../small-index.ts';
+import { passedFinding } from '../../structure/bare-index.ts';
+import { snapshot } from './events.ts';
 
 const mib = 2 ** 20;
 type Change = Partial<KeyspaceEvent>;
@@ -257,4 +260,194 @@ test('judges the sample of a shard that has lost slots', () => {
   expect(judged({ promoted: smaller }).note).toBeUndefined();
   const sample = { read: 500, missing: 200 };
   expect(judged({ promoted: { ...smaller, sample } }).verdict).toBe('fail');
+});
+
+const adding =
+  (...servers: Change[]) =>
+  (run: RunIndex) => ({ ...run, events: [...run.events, ...servers.map(server)] });
+const missing = (count: number) => ({
+  keys: 20_000 - count,
+  sample: { read: 500, missing: count },
+});
+
+test.each<[string, string, Change, Change?]>([
+  ['has a lower limit and evicts without other writers', 'fail', { maxmemoryBytes: 50 * mib }],
+  ['is too small for the data while others write', 'fail', { ...small, otherWrites: 8 }],
+  ['has the same limit', 'pass', {}],
+  ['has no limit any more', 'pass', { maxmemoryBytes: 0 }],
+  ['is smaller than a master that evicted long ago', 'fail', small, { evictedKeys: 900 }],
+  [
+    'is smaller than a full master that never evicted',
+    'fail',
+    small,
+    { ...fullCache, evictedKeys: 0 },
+  ],
+])('a new master with evictions that %s: %s', (_, verdict, promoted, old) => {
+  expect(judged({ old, promoted: { evictedKeys: 5, ...promoted } }).verdict).toBe(verdict);
+});
+
+test.each<[string, string, Change, Change?]>([
+  ['the new master evicted as many', 'evicted-keys', { evictedKeys: 50 }],
+  ['it evicted one fewer', 'fail', { evictedKeys: 49 }],
+  ['it evicts only keys with a TTL', 'fail', { evictedKeys: 50, maxmemoryPolicy: 'volatile-lru' }],
+  ['the old master was a full cache', 'evicted-keys', { usedMemoryBytes: 100 * mib }, fullCache],
+  [
+    'that cache evicted only keys with a TTL',
+    'fail',
+    { usedMemoryBytes: 100 * mib },
+    { ...fullCache, maxmemoryPolicy: 'volatile-lru' },
+  ],
+  ['the key count did not fall', 'keys-in-use', { keys: 20_000 }],
+])('50 sampled keys are missing, and %s: %s', (_, result, promoted, old) => {
+  const { verdict, exemptions } = judged({ old, promoted: { ...missing(50), ...promoted } });
+  expect(verdict === 'pass' ? exemptions?.map(({ type }) => type).join() : verdict).toBe(result);
+});
+
+test.each([
+  [0, 'pass'],
+  [1, 'fail'],
+])(
+  "a replica's writes beside %i evictions of its master, and 50 missing keys: %s",
+  (evictedKeys, verdict) => {
+    const replica = adding({ stage: 'after', pod: 'kv-2', runId: 'c' });
+    expect(judged({ promoted: { ...missing(50), evictedKeys } }, replica).verdict).toBe(verdict);
+  },
+);
+
+test.each([
+  [{ deletes: 0 }, {}],
+  [{}, { deletes: 0 }],
+])("deletions of %j and then %j do not bound a full cache's evictions", (replica, after) => {
+  const promoted = { ...missing(50), usedMemoryBytes: 100 * mib, ...after };
+  expect(judged({ old: fullCache, replica, promoted }).verdict).toBe('pass');
+});
+
+test.each<[string, Change, Change[]]>([
+  ['a restarted master has as many keys as before', { runId: 'c', keys: 20_000 }, []],
+  ['the master kept running, and another server saw writes', {}, [{ stage: 'after', runId: 'c' }]],
+])('a vanished sample is inconclusive if %s', (_, change, others) => {
+  const promoted = { ...missing(500), otherWrites: 0, ...change };
+  expect(judged({ promoted }, adding(...others)).verdict).toBe('inconclusive');
+});
+
+test.each([
+  ['all-delete', 'master-delete', 'inconclusive', undefined],
+  ['master-delete', 'all-delete', 'pass', [{ type: 'unclaimed-loss' }]],
+] as const)(
+  'a sample that outlives %s and vanishes in %s: %s',
+  (earlier, name, verdict, exemptions) => {
+    const faults = [indexedFault({ id: 'f0', name: earlier }), indexedFault({ name })];
+    const finding = judged({ promoted: { ...missing(500), otherWrites: 8 } }, (run) => ({
+      ...run,
+      faults,
+    }));
+    expect([finding.verdict, finding.exemptions?.map(({ type }) => ({ type }))]).toEqual([
+      verdict,
+      exemptions,
+    ]);
+  },
+);
+
+test.each([
+  [19, 'transient-keys'],
+  [20, 'keys-in-use'],
+])('%i short-lived keys that all go are declared as %s', (keysBefore, type) => {
+  const counts = { read: 500, missing: keysBefore };
+  const transient = { read: keysBefore, missing: keysBefore, keysBefore, keysAfter: 0 };
+  const sample = { ...counts, databases: { 0: { ...counts, transient } } };
+  expect(judged({ promoted: { sample } }).exemptions).toMatchObject([{ type }]);
+});
+
+test('claims no loss and no sample where there is none, and declares an unread shard', () => {
+  const { dataLoss, evidence } = judged({ promoted: { sample: undefined } });
+  expect([dataLoss, evidence.join().includes('sampled')]).toEqual([undefined, false]);
+  expect(judged({ promoted: { master: false } }).exemptions).toMatchObject([
+    { type: 'unread-data' },
+  ]);
+});
+
+test('a missing canary keeps its own symptom and note', () => {
+  expect(judged({ promoted: missing(50), canary: null }).symptoms).toMatchObject([
+    { kind: 'key-missing' },
+  ]);
+  expect(judged({ promoted: fullCache, canary: null }).note).toContain('canary key');
+  expect(judged({ promoted: { ...fullCache, runId: 'c' }, canary: null }).note).toBeUndefined();
+});
+
+test.each<[string, string, Change, string?]>([
+  ['evicts its canary too', 'pass', {}],
+  ['restarted', 'inconclusive', { runId: 'c' }],
+  ['counted no eviction', 'inconclusive', { evictedKeys: 0 }],
+  ['has a changed canary', 'fail', {}, 'other'],
+])('one full shard evicts its canary, and a second one %s: %s', (_, verdict, change, value) => {
+  const shard = (key: string, slot: number, after: Change, read: string | null) => [
+    at(0, initial(key, slot)),
+    ...[{ evictedKeys: 0 }, { stage: 'after', ...after }].map((one) =>
+      server({ ...fullCache, master: true, shard: `${slot}-${slot + 1}`, ...one }),
+    ),
+    { ...canary('before', 'v'), key },
+    { ...canary('after', read), key },
+  ];
+  expect(
+    dataKeptFinding(
+      runIndexOf([...shard('c', 0, {}, null), ...shard('d', 9, change, value ?? null)]),
+    ).verdict,
+  ).toBe(verdict);
+});
+
+describe('an allowed loss', () => {
+  const runOf = (events, loss = 'any', fromBase = false) =>
+    runIndexOf(events, [], (plan) => ({
+      ...plan,
+      faults: { ...plan.faults, fromBase },
+      assert: { ...plan.assert, loss },
+    }));
+  const verified = (changed: number) => at(0, { kind: 'data-verified', changed });
+  const other = canary('after', 'other');
+
+  test.each([
+    ['a missing canary', 'pass', [canary('after', null), verified(0)]],
+    ['a counter that grew', 'pass', [{ ...other, purpose: 'counter' }]],
+    ['a read that failed', 'pass', [{ ...other, error: 'timeout' }]],
+    ['one changed canary of two', 'fail', [other, { ...other, key: 'd' }]],
+    ['a changed key on one server of two', 'fail', [verified(0), verified(1)]],
+  ])('beside %s: %s', (_, verdict, events) => {
+    expect(
+      withAllowedLoss(
+        { ...passedFinding, verdict: 'fail' },
+        runOf([canary('before', 'v'), ...events]),
+      ).verdict,
+    ).toBe(verdict);
+  });
+
+  test.each([
+    ['unexplained', 'any', 'pass', false],
+    ['unexplained', 'window', 'inconclusive', true],
+    [undefined, 'any', 'inconclusive', false],
+    [undefined, 'window', 'inconclusive', false],
+  ] as const)(
+    'a doubt whose loss is %s, under --loss %s: %s',
+    (dataLoss, loss, verdict, namesFlag) => {
+      const finding = withAllowedLoss(
+        { ...passedFinding, verdict: 'inconclusive', dataLoss },
+        runOf([], loss),
+      );
+      expect([finding.verdict, finding.observed.includes('add --loss any')]).toEqual([
+        verdict,
+        namesFlag,
+      ]);
+    },
+  );
+
+  const only = snapshot({ endsWithPod: true });
+  test.each([
+    ['its only pod is replaced', true, [only, snapshot({ stage: 'after', uid: 'new' })], true],
+    ['that pod stays', false, [only, snapshot({ stage: 'after' })], true],
+    ['only a later fault replaces it', false, [{ ...only, faultId: 'f2' }], true],
+    ['its data outlives the pod', false, [snapshot()], true],
+    ['it has a second server', false, [only, snapshot({ uid: 'uid-1' })], true],
+    ['the run does not start from it', false, [only], false],
+  ])("of the base's data if %s: %s", (_, isAllowed, events, fromBase) => {
+    expect(allowsAnyLoss(runOf(events, 'window', fromBase))).toBe(isAllowed);
+  });
 });
