@@ -26,8 +26,11 @@ export interface Queue extends KeyAccount {
 
 export function queueOf({ history }: RunIndex, account: KeyAccount, { times }: Deliveries): Queue {
   const lost = new Set(account.lost);
+  const { ids } = history;
+  // Deliveries name a job by its id, so jobs that share an id share their deliveries.
+  const timesOf = (index: OpIndex) => times[ids.repeated > 0 ? ids.find(ids.idOf(index)) : index];
   const isWaiting = (index: OpIndex) =>
-    isAcknowledged(history, index) && times[index] === 0 && !lost.has(index);
+    isAcknowledged(history, index) && timesOf(index) === 0 && !lost.has(index);
   return { ...account, waiting: [...account.members.filter(isWaiting)] };
 }
 

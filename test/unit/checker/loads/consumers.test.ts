@@ -114,6 +114,7 @@ describe('jobs-processed', () => {
     ['only a rejected job is not processed', 'pass', '.x.'],
     ['there is no load', 'inconclusive', ''],
     ['requests are missing from the history', 'inconclusive', '...', withHole],
+    ['processed jobs share an id', 'inconclusive', '...', { each: { id: '0' } }],
     ['a job stays in Redis', 'fail', '..w'],
     ['a job may have stayed in an unread queue', 'inconclusive', '..w', { without: 'ledger' }],
     ['a job is lost in the window', 'pass', '.L..', window()],
@@ -313,6 +314,7 @@ describe("a queue's totals", () => {
   test.each<[string, boolean, Options]>([
     ['everything was read', true, {}],
     ['requests are missing', false, withHole],
+    ['two jobs share an id', false, { each: { id: '0' } }],
     ['a second queue is unread', false, { events: [at(0, initial('other', 200))] }],
   ])('are exact if %s: %s', (_, isExact, options) => {
     const { totals, knowsAllLosses, findings } = judged('queue', '...', options);
