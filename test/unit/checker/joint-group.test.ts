@@ -219,6 +219,12 @@ test.each([
     12.5,
     [...ofVictims, ...survivor.slice(16)],
   ],
+  [
+    "the master's next offset comes too late",
+    'unknown',
+    10.5,
+    [...offsets(0, 15).slice(14), ...survivor],
+  ],
   ['a new replica has no offsets', 'unknown', 12.5, [...lagging, newcomerAt(11)]],
   ['that replica came after the write', 'no', 12.5, [...lagging, newcomerAt(13)]],
   ['that replica had gone before the group', 'no', 12.5, [...lagging, newcomerAt(1)]],

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
+import { anyLossOf } from '../../../../src/checker/data/allowed-loss.ts';
 import { behindTotals } from '../../../../src/checker/loads/http-counter/continuity.ts';
 import type { Finding } from '../../../../src/model/verdict/finding.ts';
 import { at, request, runIndexOf } from '../small-index.ts';
@@ -41,6 +42,7 @@ test('a total that requests without an answer may have filled up proves nothing 
 test('the total stands where nothing was wiped, or every request was answered', () => {
   expect(judged({ ...gone, verdict: 'pass' }, 'indeterminate')).toBe('pass');
   expect(judged(null, 'indeterminate')).toBe('pass');
+  expect(judged({ ...gone, symptoms: [{ kind: 'evicted' }] }, 'indeterminate')).toBe('pass');
   // a canary with another value was not wiped
   expect(judged({ ...gone, symptoms: [] }, 'indeterminate')).toBe('pass');
   expect(judged(gone, 'ok')).toBe('pass');
@@ -53,4 +55,11 @@ test('a total that is wrong still fails', () => {
 test('reports how many requests had no answer', () => {
   const run = pageIndex([request({ outcome: 'indeterminate', value: null })], 1);
   expect(behindTotals(passing, accountsOf(run), gone).observed).toContain('and 1 request');
+});
+
+test('--loss any allows the unknown loss', () => {
+  const run = pageIndex([request({ outcome: 'indeterminate', value: null })], 1);
+  const plan = { ...run.plan, assert: { ...run.plan.assert, loss: 'any' } } as const;
+  const finding = behindTotals(passing, accountsOf(run), gone, anyLossOf({ ...run, plan }));
+  expect(finding).toMatchObject({ verdict: 'pass', dataLoss: 'allowed' });
 });

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { CanaryRead } from '../../../../src/checker/data/canary-reads.ts';
 import { dataKeptFinding } from '../../../../src/checker/data/data-kept.ts';
 import { oneOwnerFinding } from '../../../../src/checker/data/one-owner.ts';
@@ -44,6 +44,13 @@ test.each([
     'owners without an id at two addresses',
     'inconclusive',
     [read({ owner: '@here' }), read({ owner: '@there' })],
+  ],
+  ['the owner changed in the fault', 'pass', [read({ stage: 'before', owner: 'm@there' }), read()]],
+  ['no pod reaches the owner', 'inconclusive', [silent('pod', 'there')]],
+  [
+    'the owner does not tell the audit its id',
+    'pass',
+    [{ ...finalRead(1), owner: '@here' }, read()],
   ],
   ['a pod does not answer', 'inconclusive', [read(), silent('pod')]],
   ['a pod leads to nobody, and another to the owner', 'fail', [read(), silent('pod', 'there')]],
@@ -106,4 +113,35 @@ test.each([
   expect(
     oneOwnerFinding(runIndexOf([at(0, initial('hits', 1)), fullCache(), ...reads])).verdict,
   ).toBe(verdict);
+});
+
+describe('the canaries a and b after a joint group', () => {
+  const canary = (key: string, change: Partial<CanaryRead> = {}) =>
+    read({ purpose: 'canary', key, ...change });
+  const missing = canary('a', { value: null });
+  const changed = canary('b', { value: '2', expected: '2' });
+  const unread = (key: string) => canary(key, { value: null, error: 'timeout' });
+  const judged = (...reads) =>
+    dataKeptFinding({
+      ...runIndexOf([...['a', 'b'].map((key) => canary(key, { stage: 'before' })), ...reads]),
+      faults: [indexedFault({ traits: { joint: true } })],
+    });
+
+  test('a changed value comes first, and unlike a missing one it is a contradiction', () => {
+    const failure = { contradiction: 'sure', observed: expect.stringMatching(/^b /) };
+    expect([judged(missing, changed), judged(changed, missing)]).toMatchObject([failure, failure]);
+    expect(judged(missing).contradiction).toBeUndefined();
+  });
+
+  test('an outage explains unread keys only if each was asked for', () => {
+    expect(judged(unread('a'), unread('b')).unanswered).toBe(true);
+    expect(judged(unread('a')).unanswered).toBeUndefined();
+  });
+
+  test('a pass shows each of them', () => {
+    expect(judged(canary('a'), canary('b')).evidence.map((line) => line.slice(0, 6))).toEqual([
+      'a is 1',
+      'b is 1',
+    ]);
+  });
 });

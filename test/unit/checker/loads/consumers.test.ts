@@ -250,6 +250,7 @@ describe('consumers-resume', () => {
     ['a shorter pause exceeds the budget after a long outage', 'fail', '..xxxxxxxxxx..wwwwwww..'],
     ['the last jobs still wait 10 s after the load', 'fail', '..wwwww'],
     ['the outage lasts to the end', 'inconclusive', '..xxxxxxx'],
+    ['the load ends within the slack and two requests', 'pass', '..xxxx'],
     ['the last request is rejected', 'pass', '....x'],
     ['the app restarts early in the pause', 'inconclusive', '..wwwwwww...', restartAt(3)],
     ['the app restarts after the load', 'pass', '....', restartAt(5)],
@@ -267,6 +268,13 @@ describe('consumers-resume', () => {
     expect(judged('queue', history, options).of('consumers-resume')?.verdict).toBe(verdict);
   });
 
+  test('a pause at the end of the load passes only if a job is processed after it', () => {
+    const verdict = (history: string) =>
+      judged('queue', history, { assert: { outageBudgetMs: 60_000 } }).of('consumers-resume')
+        ?.verdict;
+    expect(['..wwwwww.', '..wwwwwww'].map(verdict)).toEqual(['pass', 'inconclusive']);
+  });
+
   test('an open pause is put down to Redis only if no job could be added', () => {
     const unanswered = (history: string) =>
       judged('queue', history).of('consumers-resume')?.unanswered;
@@ -280,6 +288,7 @@ describe('consumers-resume', () => {
   });
 
   test.each<[string, string, object[], Options?]>([
+    ['an outage that leaves no job waiting', '..xxx', [{ consumerPauseMs: 3000, unprocessed: 0 }]],
     ['a pause that ends', '..ww...', [{ consumerPauseMs: 3000, unprocessed: 0 }]],
     [
       'jobs that wait until the last report',

@@ -3,6 +3,7 @@ import { accountsOf } from '../../../../../src/checker/counter/accounting.ts';
 import { lossesOf } from '../../../../../src/checker/counter/losses.ts';
 import { clockErrorUs } from '../../../../../src/checker/data/loss-window.ts';
 import type { Operation } from '../../../../../src/model/operation.ts';
+import { decide } from '../../small-history.ts';
 import { at, indexedFault, initial, lossWindowAt, request, runIndexOf } from '../../small-index.ts';
 import { continuityFinding, linearizableFinding } from '../checks.ts';
 import { finalRead } from '../page/page-index.ts';
@@ -66,3 +67,76 @@ test('an echo at the very beginning of the fault replaces the clock error before
     clockErrorUs({ events: [echo(5000, 900), echo(10_000, 100)], faults: [indexedFault()] }),
   ).toBe(100);
 });
+
+test.each([
+  ['no replica had it', 'pass', {}],
+  ['the offsets are unknown', 'inconclusive', { copiedAt: () => ({ copied: 'unknown' }) }],
+  ['the window names no server', 'fail', { node: null }],
+])('it is in a window, and %s: %s', (_, verdict, change) => {
+  const run = losing(1);
+  const events = [...run.events, at(0, { kind: 'clock', offsetUs: 0, errorUs: 0 })];
+  const accounts = accountsOf(run);
+  const losses = lossesOf({ ...run, events }, accounts, [lossWindowAt(change)]);
+  expect(continuityFinding(run, accounts, losses).verdict).toBe(verdict);
+  expect(linearizableFinding({ ...run, historyIncomplete: null }, accounts, losses).verdict).toBe(
+    verdict,
+  );
+});
+
+const write = (id: string, value: number | null, startUs: number, endUs = startUs + 1) =>
+  request({ id, value, startUs, endUs, outcome: value === null ? 'indeterminate' : 'ok' });
+
+test.each([
+  ['follows what its server kept', true, [write('k', 1, 0)], [write('a', 2, 10)], 1],
+  ['repeats a number that its server kept', false, [write('k', 1, 0)], [write('a', 1, 10)], 1],
+  [
+    'needs an unanswered request that the ledger has',
+    false,
+    [write('k', null, 0)],
+    [write('a', 3, 10)],
+    0,
+  ],
+  [
+    'is out of order around a slow request',
+    false,
+    [],
+    [write('a', 1, 10), write('b', 2, 0, 50), write('c', 3, 0)],
+    0,
+  ],
+])('a dead branch that %s is legal: %s', (_, legal, kept, lost, common) => {
+  const history = {
+    key: 'hits',
+    base: 0,
+    ledger: kept.map(({ id }) => id),
+    operations: [...kept, ...lost],
+  };
+  expect(decide({ ...history, deadBranches: [lost], kept: [common] }).legal).toBe(legal);
+});
+
+test.each([
+  ['a number below its place', [write('a', 1, 0), write('b', 1, 0)]],
+  [
+    'a wrong order around a slow request',
+    [write('a', 1, 10), write('b', 2, 0, 50), write('c', 3, 0)],
+  ],
+])('a ledger with %s is illegal', (_, operations) => {
+  const ledger = operations.map(({ id }) => id);
+  expect(decide({ key: 'hits', base: 0, ledger, operations, deadBranches: [] }).legal).toBe(false);
+});
+
+test.each([
+  ['single faults', 'sure', [false]],
+  ['a joint group beside a single fault', undefined, [false, true]],
+])(
+  'a dead branch goes on from another lost write after %s: the contradiction is %s',
+  (_, contradiction, joints) => {
+    const base = losing(2);
+    const writes = [write('a', 1, 0), { ...write('b', 2, 140), node }];
+    const faults = joints.map((joint) => indexedFault({ traits: { joint } }));
+    const run = { ...runIndexOf(base.events, writes), faults, historyIncomplete: null };
+    const accounts = accountsOf(run);
+    expect(
+      linearizableFinding(run, accounts, lossesOf(run, accounts, [lossWindowAt()])).contradiction,
+    ).toBe(contradiction);
+  },
+);

@@ -451,3 +451,16 @@ describe('an allowed loss', () => {
     expect(allowsAnyLoss(runOf(events, 'window', fromBase))).toBe(isAllowed);
   });
 });
+
+test('a vanished sample names its database, and whether others are known to have written', () => {
+  const counts = { read: 500, missing: 500 };
+  const observed = (otherWrites: number | null) =>
+    judged({ promoted: { otherWrites, sample: { ...counts, databases: { 3: counts } } } }).observed;
+  expect(observed(8)).toMatch(/from database 3 .* that wrote/);
+  expect(observed(null)).toContain('may have written');
+});
+
+test('a server that never tells who wrote proves no loss', () => {
+  const untold = { otherWrites: null };
+  expect(judged({ replica: untold, promoted: { ...missing(50), ...untold } }).verdict).toBe('pass');
+});

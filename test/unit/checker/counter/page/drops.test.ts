@@ -83,3 +83,23 @@ test('numbers that fit no counter decide nothing if requests are missing from th
   expect(verdict(null)).toBe('fail');
   expect(verdict('a hole')).toBe('inconclusive');
 });
+
+test.each([
+  ['goes on from a little lower', 'rolled-back', [1, 2, 3, 4, 3, 4]],
+  ['shows one old number', 'inconsistent-values', [1, 2, 3, 4, 3, 6]],
+])('a page that %s has the symptom %s', (_, kind, numbers) => {
+  const [symptom] = judged(pageIndex(visits(...numbers), 6)).symptoms ?? [];
+  expect(symptom?.kind).toBe(kind);
+  expect(symptom).not.toHaveProperty('uncounted');
+});
+
+test('a wipe explains that the numbers start again, but no disorder after it', () => {
+  const contradiction = (...numbers: number[]) => {
+    const run = {
+      ...pageIndex(visits(1, 2, 3, ...numbers), 2),
+      faults: [indexedFault({ beginUs: 3.5e6, traits: { joint: true } })],
+    };
+    return linearizableFinding(run, accountsOf(run)).contradiction;
+  };
+  expect([contradiction(1, 2), contradiction(2, 1)]).toEqual([undefined, 'sure']);
+});

@@ -30,6 +30,23 @@ describe('others who request the page', () => {
       text: 'external traffic that added 1 in 10 s before the load',
     });
   });
+  test("are not reckoned by another key's reads", () => {
+    const events = [
+      app(1),
+      at(0, initial('k', 200)),
+      first,
+      finalRead(1),
+      { ...finalRead(1, 'k'), atUs: 30e6 },
+    ];
+    expect(externalRequestBound(runIndexOf(events), 'hits')?.max).toBe(4);
+  });
+
+  test.each(['visitors', 'rest'])('have no bound without the field %s', (field) => {
+    expect(
+      externalRequestBound(runIndexOf([{ ...app(1), [field]: undefined }]), 'hits'),
+    ).toBeNull();
+  });
+
   test('are a note and no contradiction', () => {
     const run = pageIndex(visits(1, 3), 3, app(1));
     const { verdict, note, contradiction } = duplicatesFinding(run, accountsOf(run));
