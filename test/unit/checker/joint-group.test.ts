@@ -226,6 +226,12 @@ test.each([
     [...offsets(0, 15).slice(14), ...survivor],
   ],
   ['a new replica has no offsets', 'unknown', 12.5, [...lagging, newcomerAt(11)]],
+  [
+    'the survivor had it all the same',
+    'yes',
+    12.5,
+    [...ofVictims, ...offsets(1, 20), newcomerAt(11)],
+  ],
   ['that replica came after the write', 'no', 12.5, [...lagging, newcomerAt(13)]],
   ['that replica had gone before the group', 'no', 12.5, [...lagging, newcomerAt(1)]],
   [

@@ -140,3 +140,21 @@ test.each([
     ).toBe(contradiction);
   },
 );
+
+test.each([
+  ['another server', true, 0],
+  ['its own server', false, 1],
+])('a dead branch that ended before a kept write of %s is legal: %s', (_, legal, kept) => {
+  const lost = write('a', 2, 10);
+  const operations = [write('unanswered', null, 0), lost, write('k', 1, 20)];
+  expect(
+    decide({
+      key: 'hits',
+      base: 0,
+      ledger: ['k'],
+      operations,
+      deadBranches: [[lost]],
+      kept: [kept],
+    }).legal,
+  ).toBe(legal);
+});
