@@ -126,6 +126,7 @@ test.each([
   ['keeps one that is only not tried', 'pass', [...inTime, ...unseen(hangs)]],
   ['keeps one that hangs while its work resumes', 'pass', [...inTime, ...hangs], resumes()],
   ['is a tool whose connection hangs', 'pass', [...inTime, ...hangs], { before: [own([timed()], { isTool: true })] }],
+  ['is late on one of two routes', 'pass route-late', [...late, ...answers(28, { route: 2 })], twoRoutes],
 ])('routes-kept: a client that %s gives "%s"', (_, expected, steps, given = {}) => {
   const { findings, exemptions } = routed(steps, given);
   const verdicts = findings.flatMap(({ verdict, risks = [] }) => [verdict, ...risks.map(({ id }) => id)]);

@@ -13,6 +13,8 @@ function judge({
   unlisted = [],
   outageBudgetMs = null,
   replicas = 1,
+  finding = {},
+  faultId = 'f1',
 }) {
   const attempts = ([from, to], failure: string) =>
     Array.from({ length: 120 }, (_, at) => ({
@@ -39,11 +41,11 @@ function judge({
         pod: { ...pod, ready: index % 2 === 0 },
       })),
       { kind: 'probe-tries', atUs: 120e6, probe: 'cart', tries: attempts(probe, 'failed') },
-      { kind: 'first-step', atUs: 120e6, faultId: 'f1', fromUs: 20e6, toUs: 100e6, workloads },
+      { kind: 'first-step', atUs: 120e6, faultId, fromUs: 20e6, toUs: 100e6, workloads },
     ],
   };
   const spans = [{ fromUs: servers[0] * 1e6, toUs: servers[1] * 1e6, violations: [{ code }] }];
-  const passed = { id: 'upgrade-accepted', verdict: 'pass', evidence: [] };
+  const passed = { id: 'upgrade-accepted', verdict: 'pass', evidence: [], ...finding };
   return withFirstStepDowntime(run, { id: 'f1', beginUs: 10e6, targets: [] }, spans, passed);
 }
 
@@ -74,6 +76,25 @@ test.each([
   ['pass', "the probe's own budget allows it", { probe: [30, 80], outageBudgetMs: 60_000 }],
   ['pass', 'the probe did not work before', { probe: [0, 80] }],
   ['pass', 'a server was only not polled', { servers: [30, 80], code: 'unobserved' }],
+  ['pass', 'a server only did not answer', { servers: [30, 80], code: 'no-answer' }],
+  ['pass', 'the step belongs to another fault', { unready: [30, 80], faultId: 'f2' }],
+  ['pass', 'another check is meant', { unready: [30, 80], finding: { id: 'promotion' } }],
+  [
+    'inconclusive',
+    'the check is undecided',
+    { unready: [30, 80], finding: { verdict: 'inconclusive' } },
+  ],
+  [
+    'fail',
+    'only a longer one has a budget',
+    { unready: [30, 80], probe: [25, 95], outageBudgetMs: 90_000 },
+  ],
+  [
+    'inconclusive',
+    'the same comes in a stall',
+    { unready: [25, 95], probe: [22, 98], outageBudgetMs: 90_000, stalled: 0.6 },
+  ],
+  ['fail', "the app is out for the probe's budget", { app: [30, 80], outageBudgetMs: 60_000 }],
 ])('a long downtime gives %s when %s', (verdict, _, options) => {
   expect(judge(options).verdict).toBe(verdict);
 });

@@ -104,6 +104,8 @@ test.each([
   ['a job, beside a malformed line of it', 'unobserved', [undone(15), ...locks([12])], missing('locker', 40, 41, { kind: 'malformed' })],
   ['a job, beside an unread workload', 'unobserved', [undone(15)], missing('unread', 40, 41)],
   ['a job, beside lines that are missing after the last read', 'fail passed-over', [undone(15)], missing('worker', 101, 102)],
+  ['a job that nobody started, while a replica followed', 'pass allowed', [undone(19.5)], window({ replicatingUntilUs: us(20) })],
+  ['a job that Redis could lose, beside missing done lines', 'pass allowed', [undone(19.5)], { ...window(), ...missing('worker', 40, 41) }],
 ])('jobs-done: leaving undone %s gives "%s"', (_, expected, lines, given = {}) => {
   const { finding } = jobsDone(evidenceOf([...jobs(), ...lines], given));
   const { verdict, doubt, starved, unanswered, dataLoss, exemptions, symptoms, faultId, dependsOnHost } = finding;
@@ -150,7 +152,7 @@ test.each([
   ['a paused master', paused(40), [span(20, 21), span(40, 100)]],
   ['one that is paused to the end', paused(100), [span(20, 21)]],
   ['one that is paused for a moment', paused(20.5), [span(20, 100)]],
-  ['one that still answers', { ...paused(40), fault: { traits: { losses: 'cut-off' } } }, [{ fromUs: us(20) }]],
+  ['one that still answers', { name: 'partition', releaseS: 23 }, [span(20, 28.5)]],
 ])('the loss window of %s has only the time in which it could acknowledge', (_, given, windows) => {
   expect(evidenceOf([], given).windows).toMatchObject(windows);
 });
@@ -208,6 +210,9 @@ test.each([
   ['resumes after both faults', 'pass', [jobs(twice)], { second: {} }],
   ['is late only in the fault before', 'pass', [jobs(twice, { doneS: stands(40) })], { second: {} }],
   ['is late in the second fault', 'worker:fail', [jobs(twice, { doneS: stands(80, 60) })], { second: {} }],
+  ['is late, with lines missing earlier and then', 'worker:inconclusive unobserved', [late(40)], { flaws: [gap('worker', 1, 2), gap('worker', 20_000, 40_000)] }],
+  ['leaves its jobs to another, with a last one just enqueued', 'pass', [jobs(ticks(never)), jobs(ticks(), { by: 'spare-1' }), enqueues([99.5])]],
+  ['leaves its jobs to another, while one waits', 'worker:inconclusive unobserved', [jobs(ticks(never)), jobs(ticks(), { by: 'spare-1' }), enqueues([50.5])], { plan: { assert: { outageBudgetMs: 90_000 } } }],
 ])('work-resumes: a worker that %s gives "%s"', expectWork);
 
 // biome-ignore format: one case in each line
@@ -246,6 +251,7 @@ test.each([
   ['does its own jobs, and does them late', 'web:fail', [jobs(ticks(), { by: 'web-1', doneS: stands(40) })]],
   ['is late in a stall, beside another doubt', 'api:inconclusive web:inconclusive unobserved', [enqueues(ticks(40)), enqueues(ticks(), 'api-1')], { stall: [25, 40], ...untimed('api-1') }],
   ['is late in a stall, so that its worker is idle', 'web:inconclusive worker:inconclusive', [jobs(ticks(40))], { stall: [25, 40] }],
+  ['is late, and pauses for longer in the end', 'web:fail', [enqueues(ticks(40, 50))]],
 ])('work-resumes: a producer that %s gives "%s"', expectWork);
 
 const leased = (times) => locks(times, 'locker-1', 'report', 20);
@@ -274,6 +280,7 @@ test.each([
 const steady = enqueues(ticks());
 const beside = (times, pod = 'web-2') => enqueues(times, pod);
 const stoppedAt = (atS, name = 'web-2') => ({ steps: [up(atS, 0, { name, terminating: true })] });
+const powerLoss = { name: 'node-stop', fault: { traits: { losses: 'none' } } };
 const doubted = 'web:inconclusive ambiguous';
 
 // biome-ignore format: one case in each line
@@ -298,6 +305,10 @@ test.each([
   ['has the name of a pod that was deleted before', doubted, [beside(ticks(never))], stoppedAt(5)],
   ['is deleted only after its pause', doubted, [beside(ticks(70))], stoppedAt(99)],
   ['stops, and keeps running', doubted, [beside(ticks(never))], { steps: [up(21, 0, { name: 'web-2' })] }],
+  ['stops, while the others are late', 'web:fail', [beside(ticks(never))], { plan: { assert: { outageBudgetMs: 4000 } }, writableS: 22 }],
+  ['is late, but back before the release', doubted, [beside(ticks(51))], { releaseS: 60 }],
+  ['loses power', 'pass', [beside(ticks(never))], { ...powerLoss, steps: [up(2, 0, { name: 'web-2', nodeName: 'node-1' })] }],
+  ['stops while only the master loses power', doubted, [beside(ticks(never))], powerLoss],
 ])('work-resumes: one pod of a producer that %s gives "%s"', (_, expected, lines, given = {}) => {
   expectWork(_, expected, [steady, ...lines], given);
 });
@@ -324,6 +335,7 @@ test.each([
   ['jobs that wait as long again later', 'pass', [jobs(), queue(stands(51)), queue(stands(90), [60.5])]],
   ['jobs that waited as long before the fault', 'pass', [jobs(), queue(stands(51)), queue(() => 40, [10.5])]],
   ['long jobs that are started at once', 'pass', [jobs(), ...seconds(26, 35).map((atS) => [undone(atS), started(atS, atS), line(51, 'worker-1', 'done', `undone-${atS}`)])]],
+  ['a whole worker that is slow over the release', 'pass', [jobs(ticks(), { doneS: stands(34, 27) }), queue(stands(0), [28.5, 30.5, 32.5])], { releaseS: 33.5 }],
 ])('work-resumes: %s gives "%s"', expectWork);
 
 const text = (pattern) => expect.stringMatching(pattern);
@@ -346,6 +358,10 @@ test.each([
   ['a Redis that stays up', steady, { writableS: 20 }, { observed: text(/^Redis stayed/) }, {}],
   ['an unread workload', steady, missing('unread', 5, 6), { subjects: subjects('unread') }, {}],
   ['unread logs', steady, missing('', 5, 6, { workload: null }), { subjects: subjects('web') }, {}],
+  ['a return before it', late(35), paused(40), { symptoms: [{ afterRelease: false }] }, {}],
+  ['a pod that a short hold leaves open', [...steady, ...beside(ticks(51))], { releaseS: 50, plan: { assert: { outageBudgetMs: 60_000 } } }, { observed: text(/set --away/) }, {}],
+  ['a queue that a short hold leaves open', [...jobs(), ...queue(stands(35.5))], { releaseS: 35 }, { observed: text(/set --away/) }, {}],
+  ['a late queue', [...jobs(), ...queue(stands(51))], {}, { observed: text(/one of its queues/) }, {}],
 ])('work-resumes reports %s', (_, lines, given, finding, row) => {
   const { findings, results } = workResumes(evidenceOf(lines, given));
   expect([findings[0], results[0]]).toMatchObject([finding, row]);
@@ -413,7 +429,7 @@ test.each([
   ['has a pod that missed few jobs', 'works', [jobs(), secondPod(ticks(26, 85)), jobs(ticks(), elsewhere)]],
   ['has a pod that missed few jobs, but all since the fault', 'unknown', [batch(ticks(26, 28)), batch([19], { by: 'worker-2' })]],
   ['has a pod that was always slow', 'works', [jobs(), secondPod([1, 19, 60])]],
-  ['has a standby', 'works', [oldLeader, renewals(seconds(26, 99), 'worker-2'), locks([95], 'other-1', 'mail')]],
+  ['has a standby', 'works', [oldLeader, renewals(seconds(26, 99), 'worker-2'), locks([95, 96], 'other-1', 'mail')]],
   ['has a pod that never gets a free lock', 'unknown', [oldLeader, locks(seconds(26, 99), 'worker-2')]],
   ['has a silent pod that keeps its lock', 'unknown', [jobs(), secondPod(ticks(never)), hold(21, never, 'worker-2', 'report', 90)]],
   ['has a silent pod whose lock another keeps', 'works', [jobs(), secondPod(ticks(never)), hold(21, 22, 'worker-2'), hold(26, never, 'other-1', 'report', 90)]],
@@ -449,6 +465,8 @@ test.each([
   ['the same without a last read', 'unobserved a b', overlap(40), { ...stalledTakeover, end: null }],
   ['an overlap after that failover', 'fail sure a b', overlap(50), stalledTakeover],
   ['a doubtful overlap within a sure one', 'fail sure a c b', [...overlap(40), ...hold(40.5, 42, 'c-1', 'mail', 5)], untimed('c-1')],
+  ['a grant that came after its lease', 'pass a b locker', [...hold(40, 42, 'a-1', 'mail', 5), ...hold(41, 42, 'b-1', 'mail', 0)]],
+  ['a new grant after an expired lease', 'pass a b locker', [...hold(38, never, 'b-1', 'mail'), ...inTurn]],
 ])('locks-exclusive: %s gives "%s"', (_, expected, lines, given = {}) => {
   const { verdict, doubt, note, contradiction, faultId, subjects } = locksExclusive(evidenceOf([...locks([10, 30]), ...lines], given)).finding;
   expect(said(doubt ?? verdict, note && 'note', contradiction, faultId, subjects.map(({ name }) => name.split('/')[1]))).toBe(expected);

@@ -11,17 +11,7 @@ import { workloadsServingProbe } from '../../../../../src/checker/applications/p
 import { triesOf, unsteadyBecause } from '../../../../../src/checker/applications/probes/tries.ts';
 import { applyEvidenceSteps } from '../../../../../src/checker/guards/evidence-steps.ts';
 import { victim } from '../../script-plan.ts';
-import {
-  notInjected,
-  overlapping,
-  restart,
-  said,
-  seconds,
-  sketch,
-  span,
-  us,
-  write,
-} from '../sketch.ts';
+import { notInjected, overlapping, restart, said, seconds, sketch, us, write } from '../sketch.ts';
 import { down, ofOther, onLostNode, up, worker } from '../workloads/watched.ts';
 
 /** One character for each try; a space is a second without one. */
@@ -30,6 +20,8 @@ const answers = {
   x: { outcome: 'failed', detail: 'no connection' },
   t: { outcome: 'timeout' },
   R: { outcome: 'failed', detail: 'READONLY' },
+  C: { outcome: 'failed', detail: 'CLUSTERDOWN The cluster is down', status: 500 },
+  O: { outcome: 'failed', detail: 'status 429' },
   L: { outcome: 'failed', status: 429 },
   '?': { outcome: 'untried' },
   s: { outcome: 'ok', takesS: 0.5 },
@@ -166,6 +158,16 @@ test.each([
   ['redirects elsewhere in the fault', 'pass', { 10: '>', 20: '!', 25: '>' }],
   ['redirects elsewhere beyond the budget', 'ambiguous', { 10: '>', 20: '!', 40: '>' }],
   ['redirects elsewhere to the end, within the budget', 'ambiguous', { 10: '>', 20: '!' }, ownBudget(90)],
+  ['was refused, and then found the cluster down', 'ambiguous', { 15: 'R', 19: 'C' }],
+  ['gets status 500 after its recovery', 'fail never', { 40: 'C' }],
+  ['is rate-limited in a release that recorded no status', 'ambiguous', { 40: 'O' }],
+  ['fails, and is then rate-limited', 'fail never', { 20: 'x', 27: 'L' }],
+  ['is rate-limited only in the outage', 'pass', out(25, 'L')],
+  ['is late, and rate-limited later', 'fail late', { ...out(40), 60: 'L' }],
+  ['hangs in a stall, and then succeeds', 'pass', out(21, 'h'), stall(19, 30)],
+  ['redirects, and failed in the fault before', 'pass', { 10: '>', 20: 'x', 25: '>' }, { second: {} }],
+  ["fails on and off for a moment after a restart that follows its outage", 'pass', { ...inTime, 62: '.x', 72: '.' }, fullDisk],
+  ['fails on and off only while the disk is full', 'pass', { 20: '.x', 57: '.' }, { ...fullDisk, releaseS: 57 }],
 ])('a probe that %s gives "%s"', expectFinding);
 
 const both = ready(5, ['a', 'b']);
@@ -195,6 +197,8 @@ test.each([
   ['has a turn before the release', 'pass', { 22: ' ', 28: '.' }, { ...twoPods, ...silent(27) }],
   ['is one of too many', 'pass note unwatched', inTime, { pods: [ready(5, ['a', 'b'], { podsLeftOut: 1 })] }],
   ["is listed only by another probe", 'pass', { 10: ' ' }, { pods: [ready(5, ['a', 'b'], { probe: 'other' })] }],
+  ['alone notices the fault, in a stall', 'pass', out(25, 't'), { ...twoPods, other: {}, ...stall(19, 30) }],
+  ['failed before the fault in a stall, beside one that is not tried', 'unobserved', { 18: 'x', 25: '.' }, { ...twoPods, other: { 50: '?' }, ...stall(16, 20) }],
 ])('a second pod that %s gives "%s"', expectFinding);
 
 const fromBase = { plan: { faults: { fromBase: true } } };
@@ -417,6 +421,7 @@ test.each([
   ['a full disk with an unpredicted one', 'suspended 15 from 25', { name: 'disk-full', releaseS: 50, ...single }],
   ['a Service that follows 3 s later', 'whole 13', slowReadiness],
   ['the same with --outage-budget', 'whole 8', { ...slowReadiness, ...planned }],
+  ['a full disk, and an outage in the restart', 'suspended 15 from 25 restart', { ...fullDisk, steps: [...fullDisk.steps, ...again(60, 62).steps] }],
 ])('the budget in seconds after %s is "%s"', (_, expected, given, outageBudgetMs = null) => {
   const { run, account } = sketch(given);
   const { kind, budgetMs, fromUs, restart } = allowanceOf(run, account, redisOutageOf(run, account), { outageBudgetMs });

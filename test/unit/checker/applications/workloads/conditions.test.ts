@@ -123,6 +123,7 @@ test.each([
   ['exited between the faults', 'down-before', [up(2), up(55, 1), down(61, 1)], { second: {} }],
   ['exited between the faults, and then worked', 'fail not-ready', [up(2), up(52, 1), [58, { kind: 'workloads-watched', faultId: 'f1', working: [worker] }], down(61, 1)], { second: {} }],
   ['exited between the faults, and did not work', 'down-before', [up(2), up(52, 1), [58, { kind: 'workloads-watched', faultId: 'f1', working: [] }], down(61, 1)], { second: {} }],
+  ['exited in the second of three faults', 'fail not-ready', [up(2), [8, { kind: 'workloads-watched', faultId: 'f0' }], up(21, 1), down(61, 1)], { second: {}, wait: { working: undefined } }],
 ])('the scope: a workload that %s gives "%s"', expectOutcomes);
 
 test('a node that only a later fault stops excuses nothing', () => {
@@ -182,6 +183,7 @@ test.each([
   ['logs connection errors', 'ambiguous', [up(2), refused({ error: 'connection errors' })]],
   ['logged refusals in the fault before', 'pass', [up(2), refused()], { second: {} }],
   ['runs beside one that logs refusals', 'pass', [up(2), refused({ workload: 'Deployment/other' })]],
+  ['was waited for only in the fault before', 'unobserved', [up(2)], { second: {}, wait: { faultId: 'f1' } }],
 ])('the deadline: a Deployment that %s gives "%s"', expectOutcomes);
 
 const silent = (releaseS, more = {}) => ({ name: 'blackhole', releaseS, ...more });
@@ -330,6 +332,12 @@ test.each([
   ['lost one pod with the node, while the other is stuck', 'fails not-ready', [...halfLost, down(21, 0, podB)], nodeStop],
   ['lost one pod in an earlier fault for good', 'unknown', halfLost, { ...nodeStop, second: {} }],
   ['lost one pod in an earlier fault, and got it back', 'works', [...halfLost, up(70)], { ...nodeStop, second: {} }],
+  ['lost its node in the second fault, and is back', 'works', [up(2, 0, onLostNode), down(61, 0, onLostNode), up(90, 1)], { second: nodeStop }],
+  ['lost a pod that it got between the faults', 'unknown', [up(2, 0, podB), up(55, 0, onLostNode), down(61, 0, onLostNode)], { second: nodeStop }],
+  ['started late, and has not outlived a crash in the fault', 'unknown', [down(2), up(80, 1)]],
+  ['started late, and was scaled to zero', 'works', [down(2), up(25), gone(60)]],
+  ['has one of two pods down since the first fault', 'fails not-ready', [...stuck, up(2, 0, podB)], { second: {} }],
+  ['is stuck beside a Job that completed', 'fails not-ready', [[1, job('complete')], ...stuck]],
 ])('at the end, a workload that %s is "%s"', (_, expected, steps, given = {}) => {
   const { run, perFault } = watched(steps, given);
   const states = finalWorkloadStates(run, perFault);
@@ -460,6 +468,10 @@ test.each([
   expect(isRecycling({ uid: 'a', ...containers(...states) }, new Set(['a/main/0']))).toBe(expected);
 });
 
+const underLoad = [
+  [1, { kind: 'app', service: 'web' }],
+  [1, { kind: 'endpoint', service: 'web', addresses: ['10.0.9.1'] }],
+];
 const jobDone = [...jobRuns, [40, job('complete')]];
 
 // biome-ignore format: one case in each line
@@ -474,6 +486,8 @@ test.each([
   ['two failures', `fail ${worker} Job/test`, /Job.test did not survive either$/, [...stuck, ...jobFails]],
   ['a stall', `inconclusive stall starved ${worker}`, /stall/, stuck, stalled],
   ['a stall and an unfinished Job', `inconclusive unobserved ${worker} Job/test`, /also undecided: Job.test$/, [...stuck, ...jobRuns], stalled],
+  ['a restart of the app under load', `pass ${worker}`, /ready again$/, [up(2), up(21, 1), ...underLoad]],
+  ['a restart beside one of that app', `pass ${worker} workload-restarted`, /ready again$/, [up(2, 0, ofOther), up(21, 1, ofOther), up(2), up(22, 1), ...underLoad]],
 ])('the finding for %s is "%s"', (_, expected, text, steps, given = {}) => {
   const [{ verdict, doubt, starved, subjects, risks, observed }] = survivesFindings(watched(steps, given));
   expect(said(verdict, doubt, starved && 'starved', subjects.map(({ name }) => name), risks.map(({ id }) => id))).toBe(expected);
@@ -556,6 +570,15 @@ test.each([
   },
 );
 
+const probes = [
+  ['q', 'other'],
+  ['p', 'worker'],
+].map(([name, of]) => ({
+  name,
+  everyMs: 1000,
+  outageBudgetMs: null,
+  target: { kind: 'exec', workload: `deployment/${of}` },
+}));
 const repeats = (more = {}) => [
   55,
   { kind: 'workload-repeats', workload: worker, pod: 'a', lines: ['later'], ...more },
@@ -568,8 +591,10 @@ test.each([
   ['is not back, and repeats a line', 'unknown', 0, [up(1, 0, ofOther), repeats()]],
   ['is down', 'fails', 0, [down(21)]],
   ['is down, and repeats a line', 'fails', 0, [down(21), repeats()]],
+  ['is not back, but has a probe', 'works', 0, [[9, { kind: 'probe-tries', probe: 'p', tries: [{ startUs: 0, endUs: 1, outcome: 'ok' }] }]]],
+  ['is back after it repeated a line', 'works', 1, [repeats()]],
 ])('the proof of work of a client that %s is "%s"', (_, expected, pods, steps) => {
-  const { run, perFault } = watched([up(2), wasConnected, listedAt(56, server(pods)), ...steps], { recorded: { needsProof: true } });
+  const { run, perFault } = watched([up(2), wasConnected, listedAt(56, server(pods)), ...steps], { recorded: { needsProof: true }, plan: { probes } });
   const { state } = unlessStuck(run, finalWorkloadStates(run, perFault)[0], []);
   expect(said(state, unprovenClients(run, perFault, undefined).map(({ type }) => type))).toBe(expected);
 });
