@@ -1,8 +1,15 @@
 import { describe, expect, test } from 'vitest';
+import {
+  appConsumersFinding,
+  consumerExemptions,
+  finalConsumerStates,
+} from '../../../../src/checker/availability/app-consumers.ts';
+import { scaledDownClients } from '../../../../src/checker/availability/scaled-down.ts';
 import type { ConsumerSample } from '../../../../src/model/event/consumers.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { check, failedChecks, judge } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
+import { event, gone, pod, scene, span, steps } from './scene.ts';
 
 type Poll = (second: number) => Partial<ConsumerSample>;
 
@@ -397,4 +404,93 @@ test.each([
   const after = () => channel(back);
   const { findings } = polled(() => channel(2), after, { ...declaring('news'), events }, after);
   expect(findings.filter((found) => found.id === id)).toMatchObject([{ verdict }]);
+});
+
+describe('each condition by itself', () => {
+  const polls = (stage, seconds, poll, change = {}) =>
+    event(seconds.at(-1), 'app-consumers', {
+      stage,
+      timeoutMs: 25_000,
+      samples: seconds.map((second) => ({
+        atUs: second * 1e6,
+        groups: [],
+        subscriptions: [],
+        allListed: true,
+        ...poll(second),
+      })),
+      ...change,
+    });
+  const baseline = (poll, change = {}) =>
+    polls('before', steps(1, 5), poll, { polledAtEnd: true, ...change });
+  const long = steps(30, 55, 5);
+  const brief = steps(30, 34);
+  const other = { faultId: 'f2' };
+  const stalls = [{ ...span(30, 55), share: 1 }];
+  const unanswered = { more: [polls('after', brief, none)] };
+
+  // biome-ignore format: one case in each line
+  test.each([
+    ['is back', {}, ['pass']],
+    ['is gone only after another fault', { more: [polls('after', long, one), polls('after', long, none, other)] }, ['pass']],
+    ['is gone, and back only at the end', { more: [polls('after', long, none), polls('end', [56, 57], one)] }, ['fail']],
+    ['is gone after a brief hold too', { more: [polls('held', [12, 13], none), polls('after', long, none)] }, ['fail']],
+    ['is gone after a restart too', { more: [polls('before-restart', [12, 13], none), polls('after', long, none)] }, ['fail']],
+    ['is back only after a brief hold', { more: [polls('held', [12, 13], none), polls('after', long, one)] }, ['inconclusive']],
+    ['is polled briefly', unanswered, ['inconclusive', 'unobserved']],
+    ['is polled briefly on a stalled host', { ...unanswered, stalls }, ['inconclusive', 'stall']],
+    ['is listed beside a typo, which no repeat cures', { ...unanswered, stalls, subscribers: ['news', 'nwes'] }, ['inconclusive', 'unobserved']],
+    ['is listed beside a typo that an earlier fault reported', { faults: [{ id: 'f0' }], subscribers: ['news', 'nwes'] }, ['pass']],
+    ['was never there, although a group is', { events: [baseline(keepsUp)], more: [polls('after', long, keepsUp)], subscribers: ['*'] }, ['inconclusive']],
+  ])('a declared subscriber %s', (_, change, [verdict, doubt]) => {
+    const { run, fault } = scene({ subscribers: ['news'], events: [baseline(one)], more: [polls('after', long, one)] }, change);
+    const found = appConsumersFinding(run, fault, 30e6);
+    expect([found.verdict, found.doubt]).toEqual([verdict, doubt]);
+  });
+
+  const renamed = () => ({ replaced: [{ name: 'channel news', by: 'channel news2' }] });
+  // biome-ignore format: one case in each line
+  test.each([
+    ['is there', long, one, ['works']],
+    ['is gone', long, none, ['fails']],
+    ['is gone in a few polls', brief, none, ['unknown']],
+    ['has a new channel', long, renamed, []],
+  ])('the final state of a subscriber that %s', (_, seconds, poll, states) => {
+    const { run } = scene({ subscribers: ['ne*'], events: [baseline(one), polls('end', seconds, poll)] });
+    expect(finalConsumerStates(run).map(({ state }) => state)).toEqual(states);
+  });
+
+  // biome-ignore format: one case in each line
+  test.each([
+    ['after a fault', [polls('after', long, renamed)], ['f1']],
+    ['at the end', [polls('end', long, renamed)], [undefined]],
+    ['only during the hold', [polls('held', brief, renamed), polls('after', long, one)], []],
+    ['after a fault before which it was not steady', [baseline(none, other), polls('after', long, renamed, other)], []],
+  ])('the faults that exempt a channel which was replaced %s', (_, more, ids) => {
+    const { run } = scene({ events: [baseline(one)], more, next: {} });
+    expect(consumerExemptions(run).map(({ faultId }) => faultId)).toEqual(ids);
+  });
+
+  // biome-ignore format: one case in each line
+  test.each([
+    ['an upgrade removed it', {}, 1],
+    ['another fault was the upgrade', { rollout: other, connections: other, window: other }, 0],
+    ['the connections were listed for another fault', { connections: other }, 0],
+    ['only another fault was watched to its end', { window: other }, 0],
+    ['the run ended before the window', { window: { name: 'drain' } }, 0],
+    ['it used only a Sentinel', { role: 'sentinel' }, 0],
+    ['it was a Job', { kind: 'Job' }, 0],
+    ['it went after the window', { goneS: 55 }, 0],
+  ])('how many consumers may leave with one of two pods if %s', (_, change, count) => {
+    const { rollout, connections, window, role = 'master', kind = 'StatefulSet', goneS = 20 } = change;
+    const servers = [{ role, workloads: [{ workload: `${kind}/sub`, connections: 2 }] }];
+    const events = [
+      ...[5, 6].map((index) => pod(1, index, { owner: { kind, name: 'sub' } }, 'other')),
+      event(9, 'connections-before', { servers, ...connections }),
+      event(11, 'rollout', rollout),
+      gone(goneS, 6),
+      event(50, 'phase', { name: 'window', ...window }),
+    ];
+    const scaled = scaledDownClients(scene({ events }).run.events, 'f1');
+    expect(scaled.map((client) => client.connections)).toEqual(count ? [count] : []);
+  });
 });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { failoverStatistics } from '../../../../src/checker/availability/failover-statistics.ts';
 import { failoverTrials } from '../../../../src/checker/availability/failover-trials.ts';
+import { timelineOf } from '../../../../src/checker/availability/timeline.ts';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import { attributionOf } from '../../../../src/checker/counter/analysis.ts';
 import { lossesOf } from '../../../../src/checker/counter/losses.ts';
@@ -8,6 +9,8 @@ import type { LossWindow } from '../../../../src/checker/data/loss-window.ts';
 import type { IndexedFault } from '../../../../src/checker/run-index.ts';
 import type { CheckId, Finding } from '../../../../src/model/verdict/finding.ts';
 import { at, indexedFault, lossWindowAt, request, runIndexOf } from '../small-index.ts';
+import { scene } from './scene.ts';
+import { unseenMoments } from './victim/sentinel-index.ts';
 
 describe('the statistics of failovers', () => {
   const [one, two] = [
@@ -237,5 +240,54 @@ describe('the statistics of failovers', () => {
       p95: { value: 9000, low: 6000, high: null },
       max: 9000,
     });
+  });
+});
+
+describe('the trials of two failovers', () => {
+  const landed = (faultId) => ({ id: 'fault-landed', verdict: 'pass', faultId });
+  const open = { id: 'promotion', verdict: 'inconclusive', faultId: 'f1' };
+  const repeated = { ...open, decidedBy: 'f2' };
+  const workload = { lost: [], witnesses: () => [], knowsAllLosses: () => true };
+  const trials = (findings, records = []) =>
+    failoverTrials(
+      scene({ next: {} }).run,
+      workload,
+      [landed('f1'), landed('f2'), ...findings],
+      records,
+    );
+
+  // biome-ignore format: one case in each line
+  test.each([
+    ['it passed', [], undefined],
+    ['a repeat decided it', [repeated], 1],
+    ['a repeat decided only one of its checks', [repeated, open], undefined],
+    ['it failed another check', [repeated, { ...open, verdict: 'fail' }], undefined],
+  ])('whether one is superseded if %s', (_, findings, count) => {
+    const found = trials(findings);
+    expect([found.superseded, failoverStatistics([found]).superseded]).toEqual([count, count]);
+  });
+
+  test('have surviving gaps only where lost writes made one longer', () => {
+    const plain = trials([]);
+    const lossy = trials(
+      [],
+      [{ id: 'f2', timeline: timelineOf(unseenMoments), survivingGap: { ms: 70_000 } }],
+    );
+    expect([plain.survivingGapsMs, lossy.survivingGapsMs]).toEqual([undefined, [60_000, 70_000]]);
+    expect(failoverStatistics([plain])).not.toHaveProperty('survivingGapMs');
+    expect(failoverStatistics([plain, lossy]).survivingGapMs.max).toBe(70_000);
+  });
+
+  test('count an undecided outage as untimed', () => {
+    const untimed = (...findings) => failoverStatistics([trials(findings)]).untimed;
+    expect([untimed(), untimed({ ...open, id: 'outage-within-budget' })]).toEqual([undefined, 1]);
+  });
+
+  test('have the stages only of faults that landed', () => {
+    const timeline = timelineOf({ ...unseenMoments, lastAckUs: 1e6, firstAckUs: 3e6 });
+    const records = ['f1', 'f3'].map((id) => ({ id, timeline }));
+    expect(trials([], records).stages).toEqual([
+      { stage: 'silence', samples: [{ number: 1, ms: 2000 }] },
+    ]);
   });
 });
