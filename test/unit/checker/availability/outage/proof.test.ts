@@ -14,6 +14,7 @@ import { outageFinding } from '../../../../../src/checker/availability/outage/ou
 import { withPersistentErrors } from '../../../../../src/checker/availability/outage/persistent-errors.ts';
 import { unwritableKeys } from '../../../../../src/checker/availability/outage/victim-downtime.ts';
 import { applyEvidenceSteps } from '../../../../../src/checker/guards/evidence-steps.ts';
+import { sentinelView } from '../../../topology/replication-world.ts';
 import {
   event,
   generator,
@@ -26,6 +27,7 @@ import {
   span,
   steps,
   times,
+  view,
 } from '../scene.ts';
 import { masterAt, noPromotion, unseenMoments } from '../victim/sentinel-index.ts';
 import { passed, refused, served, silent, still } from './requests.ts';
@@ -51,6 +53,10 @@ describe('an outage from 10 s on, with a budget of 10 s', () => {
   const lostShard = { fault: { name: 'shard-delete' }, budgetMs: 10_000 };
   const unwritable = { fault: heldUntil(18), moments: { promotedUs: 12e6, lastAckUs: 10e6 } };
   const stalled = { ...unwritable, stalls: [still(12, 17)] };
+  const election = {
+    more: [view(15, sentinelView(1, 1, { configEpoch: 3 }))],
+    moments: { promotedUs: 20e6 },
+  };
   const answering = (...answers) => ({
     requests: [silent('hits', 10, 19), silent('k1', 1, 2), ...answers],
   });
@@ -68,6 +74,11 @@ describe('an outage from 10 s on, with a budget of 10 s', () => {
     ['is too long by less than the clock error', { ...twoKeys(21), generators: generator({}, 1e6) }, 'unobserved'],
     ['is too long by the clock error and a stall', { ...twoKeys(24), generators: generator({}, 1e6), stalls: [still(12, 15)] }, 'stall'],
     ['is too long by more than the clock error', { ...twoKeys(23), generators: generator({}, 1e6) }, 'fail'],
+    ['is too long after a failed election', { ...election, ...twoKeys(21) }, 'election'],
+    ['is too long after an election, with a replica among the victims', { ...election, ...outUntil(21), fault: { targets: [master, replica] } }, 'election'],
+    ['is too long after an election before the fault', { ...election, ...outUntil(21), fault: { beginUs: 16e6 } }, 'fail'],
+    ["is followed by another key's, which no election explains", { ...election, requests: [silent('hits', 10, 21), silent('k1', 30, 45)] }, 'fail'],
+    ['ends in a hold that was too short', { fault: heldUntil(20), moments: { promotedUs: 18e6 } }, 'unobserved'],
     ['exceeds a guessed budget', { ...outUntil(21), timingKnown: false }, 'unobserved'],
     ["exceeds the user's budget, whatever the timeout", { ...outUntil(21), timingKnown: false, budgetMs: 10_000 }, 'fail'],
     ['is too long while another key is rate-limited', { requests: [...twoKeys(30).requests, errors(1, 'http-429', 15, 'k1')] }, 'fail'],
@@ -120,6 +131,7 @@ describe('Redis takes writes again at 20 s', () => {
   // biome-ignore format: one case in each line
   test.each([
     ['all pods were deleted, and the app is back 14 s later', { fault: all, ...outUntil(34) }, null],
+    ['it is back 16 s later, before the replicas', { fault: all, ...outUntil(36), recoveredUs: 50e6 }, 'fail'],
     ['it is back 16 s later', { fault: all, ...outUntil(36) }, 'fail'],
     ['it is never back', { fault: all, ...outUntil(61) }, 'fail'],
     ['it is never back on a stalled host', { fault: all, ...outUntil(61), stalls: [still(30, 40)] }, null],
@@ -131,6 +143,8 @@ describe('Redis takes writes again at 20 s', () => {
     ['another overlapping fault is judged by itself', { ...outUntil(34), beside: { beginUs: 9e6 } }, 'fail'],
     ["the app never finds a joint group's second victim", { fault: { ...joint, targets: [replica] }, ...outUntil(61), beside: joint }, 'fail'],
     ['a joint group keeps a new master from taking writes', { fault: { ...joint, ...heldUntil(19) }, moments: { promotedUs: 12e6, lastAckUs: 10e6 }, ...outUntil(20), budgetMs: 20_000 }, 'pass'],
+    ['a single fault does so', { fault: heldUntil(19), moments: { promotedUs: 12e6, lastAckUs: 10e6 }, ...outUntil(20), budgetMs: 20_000 }, 'fail'],
+    ['the last fault ends in an outage', { requests: openEnded }, 'ambiguous'],
     ['a joint group ends in an outage', { fault: joint, beside: joint, requests: openEnded, budgetMs: 20_000 }, 'ambiguous'],
     ['a later fault ends in an outage', { beside: {}, requests: openEnded }, 'pass'],
     ['errors end by themselves', { requests: flaky }, 'pass'],
@@ -138,7 +152,7 @@ describe('Redis takes writes again at 20 s', () => {
   ])('%s', (_, change, result) => {
     const { run, fault, victims: [first, ...others] } = scene({ events: [drain], moments: { firstAckUs: 20e6 } }, change);
     const victims = [first, ...others.map((one) => ({ ...one, moments: unseenMoments }))];
-    expect(resultOf(run, faultOutage(run, { fault, victims, recovery: { recoveredUs: 20e6 } }))).toBe(result);
+    expect(resultOf(run, faultOutage(run, { fault, victims, recovery: { recoveredUs: change.recoveredUs ?? 20e6 } }))).toBe(result);
   });
 });
 
@@ -257,6 +271,7 @@ test.each([
   ['500 as before the fault', mixed(10, 'http-500', 10, always), {}, 'fail'],
   ['503 as before the fault, beside new timeouts', [...mixed(10, 'http-503', 10, always), ...mixed(10, 'timeout', 0)], {}, 'ambiguous'],
   ['503 as before the fault, which Redis counted', mixed(10, 'http-503', 10, always), { events: [counts(59, { OOM: 30 })] }, 'fail'],
+  ['503 as before the fault, beside new errors', [...mixed(10, 'http-503', 10, always), ...mixed(10, 'http-500', 0)], {}, 'fail'],
   ['429', mixed(10, 'http-429', 10), {}, 'pass'],
   ['Retry-After as before the fault', mixed(10, 'http-503-retry-after', 10, always), {}, 'pass'],
   ['Retry-After only since the fault', mixed(10, 'http-503-retry-after', 10), {}, 'fail'],
@@ -267,12 +282,12 @@ test.each([
 
 // biome-ignore format: one case in each line
 test.each([
-  ['timeout', [], [{ by: 'silence' }], /recovery$/],
-  ['OOM', [], [{}, { error: 'OOM' }], /recovery$/],
-  ['http-500', [counts(59, { OOM: 30 })], [{}, { error: 'OOM' }], /30 OOM errors/],
+  ['timeout', [], [{ kind: 'persistent-errors', by: 'silence' }], /recovery$/],
+  ['OOM', [], [{ kind: 'persistent-errors' }, { kind: 'requests-refused', error: 'OOM' }], /recovery$/],
+  ['http-500', [counts(59, { OOM: 30 })], [{ kind: 'persistent-errors' }, { kind: 'requests-refused', error: 'OOM' }], /30 OOM errors/],
 ])('lasting answers of %s name what Redis did, once', (error, events, symptoms, text) => {
   const { run, fault } = scene({ requests: mixed(10, error, 10), events });
-  expect(withPersistentErrors(run, fault, { recoveredUs: 20e6 }, null)).toMatchObject({ symptoms, observed: expect.stringMatching(text) });
+  expect(withPersistentErrors(run, fault, { recoveredUs: 20e6 }, null)).toEqual(expect.objectContaining({ symptoms, observed: expect.stringMatching(text) }));
 });
 
 describe('the outage of another subject', () => {

@@ -306,6 +306,20 @@ describe("a fault's account", () => {
     expect(all.map(({ victims }) => victims[0].record.mode)).toEqual(modes);
   });
 
+  test('charges an early restart to the topology alone', () => {
+    const stall = {
+      name: 'stall',
+      traits: { survivesMs: 2000 },
+      targets: [{ ...master, container: 'redis' }],
+    };
+    const [{ findings }] = accounts({
+      fault: stall,
+      events: [killed(), profile({ silenceMs: 1000 })],
+    });
+    const charged = findings.filter(({ symptoms }) => symptoms?.[0]?.kind === 'slow-server-killed');
+    expect(charged.map(({ id }) => id)).toEqual(['topology-converged']);
+  });
+
   const missed = { landing: { landed: false, detail: '' }, confirmed: new Set() };
   const removal = (name, change = {}) => ({
     events: [
@@ -327,6 +341,8 @@ describe("a fault's account", () => {
     ['a joint group', { fault: joint }, ['joint']],
     ['a drawn victim', { fault: { draws: [{}] } }, ['draws']],
     ['a handover', { events: [view(11, serverView(1, null)), exit(13)] }, ['handover']],
+    ['a handover that is reverted while the old master runs', { events: [view(11, serverView(1, null)), view(11.5, serverView(0, 1)), view(12, serverView(1, 0)), exit(13)] }, []],
+    ['a handover to the next victim, which hands over too', { fault: { targets: [master, replica] }, events: [view(11, serverView(1, null)), exit(13), view(14, serverView(1, 2))] }, ['handover']],
     ['a killed master that returns', { fault: { name: 'process-kill' }, events: [view(12, restarted)] }, ['return']],
     ['one that does not return', { fault: { name: 'process-kill' }, events: [exit(11), view(12, serverView(1, 0))] }, []],
     ['a killed replica', { fault: { name: 'process-kill', targets: [{ ...master, role: 'slave' }] }, events: [view(12, restarted)] }, []],
