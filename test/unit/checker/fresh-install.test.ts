@@ -4,6 +4,7 @@ import { worldAt } from '../../../src/checker/run-index.ts';
 import {
   freshInstall,
   masterServiceFinding,
+  settingsFinding,
 } from '../../../src/checker/structure/fresh-install.ts';
 import { compareSettings, type SettingSides } from '../../../src/expectations/kept-settings.ts';
 import { untestedHookRemarks } from '../../../src/kube/helm/chart-hooks.ts';
@@ -132,6 +133,33 @@ describe('settings-applied', () => {
   test('is inconclusive when a server did not answer', () => {
     expect(judge(unread(false)).verdict).toBe('inconclusive');
   });
+
+  const operator = (change) => ({ rollout: { operator: { end: 'ended', ...change } } });
+  test.each([
+    ['fails for an old value', {}, 'setting-kept'],
+    ['blames an operator that has finished', operator({}), 'change-ignored'],
+    ['is absent if the operator stalled', operator({ end: 'stalled' }), null],
+    ['is absent if the operator left the pod', operator({ outdated: ['kv-0'] }), null],
+    ['is absent if the change was refused', { rollout: { refusal: 'no' } }, null],
+    ['is absent if the rollout missed a pod', { reached: ['a'] }, null],
+    ['is absent for a server that never recovered', { sides: unread(false) }, null],
+    [
+      "passes a third value, which is not the base's",
+      { sides: sidesOf('hz', '1', '3', '2') },
+      'pass',
+    ],
+  ])('%s', (_, { rollout, reached = ['a', 'b'], sides = sidesOf('hz', '1', '1', '2') }, result) => {
+    const events = [
+      { kind: 'fresh-install', servers: sides.fresh },
+      { kind: 'server-settings', stage: 'installed', servers: sides.base },
+      { kind: 'rollout', faultId: 'f1', refusal: null, ...rollout },
+      { kind: 'server-settings', stage: 'upgraded', servers: sides.upgraded },
+    ];
+    const targets = [{ uid: 'a' }, { uid: 'b' }];
+    const faults = [indexedFault({ targets, confirmed: new Set(reached) })];
+    const finding = settingsFinding({ events, faults }, false);
+    expect(finding && (finding.symptoms?.[0].kind ?? finding.verdict)).toBe(result);
+  });
 });
 
 describe('service-keeps-master', () => {
@@ -163,6 +191,9 @@ describe('service-keeps-master', () => {
     ['keeps the master alone', master, { kv: master }, 'pass'],
     ["gains a replica beside the master's own Service", master, { kv: all, rw: master }, 'pass'],
     ['had replicas in the base', all, { kv: all }, undefined],
+    ['led nowhere in the base', [], { kv: all }, undefined],
+    ['leads nowhere now', master, { kv: [] }, undefined],
+    ['gains a replica beside an empty Service', master, { kv: all, rw: [] }, 'fail'],
   ])('a Service that %s', (_, kv, fresh, verdict) => {
     const finding = masterServiceFinding({
       ...runIndexOf([at(0, freshInstall(eventsOf(fresh)))]),
@@ -171,5 +202,25 @@ describe('service-keeps-master', () => {
     });
     expect(finding?.verdict).toBe(verdict);
     expect(finding?.faultId).toBe(verdict && 'f2');
+    expect(finding?.symptoms !== undefined).toBe(verdict === 'fail');
+  });
+
+  const workload = 'Deployment/web';
+  const connected = (role, ...counts) => ({
+    kind: 'connections-before',
+    servers: counts.map((pods) => ({ role, workloads: [{ workload, pods }] })),
+  });
+  test.each([
+    ['asks one Sentinel is exempt', connected('sentinel', 0, 1), 0],
+    ['asks no Sentinel counts', connected('sentinel', 0, 0), 1],
+    ['connects to the master counts', connected('master', 1), 1],
+    [
+      'has the annotation is exempt',
+      { kind: 'routes', clients: [{ workload, reason: 'reads' }] },
+      0,
+    ],
+    ['lacks the annotation counts', { kind: 'routes', clients: [{ workload }] }, 1],
+  ])('a client that %s', (_, event, count) => {
+    expect(freshInstall([...eventsOf({ kv: all }), at(0, event)]).routes).toHaveLength(count);
   });
 });

@@ -1,11 +1,22 @@
 import { describe, expect, test } from 'vitest';
 import type { EventOf, RunIndex } from '../../../../src/checker/run-index.ts';
-import { withPlainClients } from '../../../../src/checker/structure/plain-clients.ts';
+import { mergeResult } from '../../../../src/checker/structure/endpoint-result.ts';
+import { masterTermOf } from '../../../../src/checker/structure/master-term.ts';
+import {
+  connectionShortfall,
+  withPlainClients,
+} from '../../../../src/checker/structure/plain-clients.ts';
+import { servicesThatRefuseWrites } from '../../../../src/checker/structure/refused-clients.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Finding } from '../../../../src/model/verdict/finding.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import type { Topology } from '../../../../src/topology/topology.ts';
-import { sentinelView, serverView, worldOf } from '../../topology/replication-world.ts';
+import {
+  sentinelView,
+  serverView,
+  unreachable,
+  worldOf,
+} from '../../topology/replication-world.ts';
 import { indexedFault } from '../small-index.ts';
 import { bareIndex, passedFinding, stallFrom, us, viewAt } from './bare-index.ts';
 
@@ -165,4 +176,132 @@ test('a client that stayed connected and is never served again is noted', () => 
   expect(
     judged([answers(9, 1, { ...stays, address: 'other' }), ...well])?.risks?.[0]?.message,
   ).toBeUndefined();
+});
+
+test.each([
+  ['a few were served', [answers(50, 1, { count: 5 })], {}, 'unobserved'],
+  ['none was tried', [answers(50, 1, { stays: true })], {}, 'unobserved'],
+  ['none was served on a stalled host', [answers(50, null)], stallFrom(30, 100), 'unobserved'],
+  ['none was served', [answers(50, null), answers(50, 1, { stays: true })], {}, 'ambiguous'],
+])('whether more connections could decide when %s', (_, events, change, doubt) => {
+  expect(judged([led, ...events], [], change)).toMatchObject({ verdict: 'inconclusive', doubt });
+});
+
+describe("an address's result and its check's", () => {
+  const [pass, fail] = [{ verdict: 'pass' }, { verdict: 'fail' }];
+  const open = (doubt) => ({ verdict: 'inconclusive', doubt });
+  test.each([
+    [pass, pass, 'pass', 'check', undefined],
+    [fail, pass, 'fail', 'address', undefined],
+    [fail, fail, 'fail', 'check', undefined],
+    [fail, open('stall'), 'fail', 'address', undefined],
+    [open(), fail, 'fail', 'check', undefined],
+    [open(), pass, 'inconclusive', 'address', 'ambiguous'],
+    [pass, open('stall'), 'inconclusive', 'check', 'stall'],
+    [open(), open('stall'), 'inconclusive', 'check', 'ambiguous'],
+    [open('unobserved'), open('ambiguous'), 'inconclusive', 'check', 'ambiguous'],
+  ])('%j and %j give %s, as the %s observed', (address, check, ...expected) => {
+    const result = { id: passedFinding.id, observed: 'address', symptoms: [], ...address };
+    const [merged] = mergeResult([{ ...passedFinding, observed: 'check', ...check }], result);
+    expect([merged.verdict, merged.observed, merged.doubt]).toEqual(expected);
+  });
+});
+
+describe('a client that keeps logging READONLY', () => {
+  const route = { service: 'master', counts: true, isPlain: true, outcome: 'mixed' };
+  const routes = (faultId, changes) => ({
+    kind: 'routes',
+    faultId,
+    clients: [
+      { workload: 'api', routes: [] },
+      { workload: 'web', routes: changes.map((change) => ({ ...route, ...change })) },
+    ],
+  });
+  test.each([
+    ['fails a Service of all servers', {}, true],
+    ['fails a Service of replicas', { after: [{ outcome: 'replica' }] }, true],
+    ['fails beside an unused address', { after: [{}, { service: 'b', counts: false }] }, true],
+    ['may have written to its second Service', { after: [{}, { service: 'b' }] }, false],
+    ['may have asked the Sentinels', { after: [{ isPlain: false }] }, false],
+    ['blames no Service if it names a pod', { after: [{ service: undefined }] }, false],
+    ['blames no Service of the master', { after: [{ outcome: 'master' }] }, false],
+    ['leaves a changed route to routes-kept', { before: [{ outcome: 'master' }] }, false],
+    ['does not count for another fault', { faultId: 'f2' }, false],
+    ['does not count if Redis refused nothing', { counted: 0 }, false],
+    ['is not one that logs OOM', { error: 'OOM' }, false],
+  ])('%s', (_, { before = [{}], after = [{}], ...change }, fails) => {
+    const refusal = { kind: 'workload-refused', faultId: 'f1', workload: 'web', error: 'READONLY' };
+    const events = [
+      routes(null, before),
+      routes('f1', after),
+      { ...refusal, counted: 9, ...change },
+    ];
+    expect(servicesThatRefuseWrites({ events }, fault)).toMatchObject(
+      fails ? [{ verdict: 'fail', symptoms: [{ service: 'master', pod: 'redis-1' }] }] : [],
+    );
+  });
+});
+
+const [kept, denied] = [{ stays: true }, { error: 'NOREPLICAS' }];
+test.each([
+  ['pass', "an app's own route leads to a replica", [...well, answers(60, 2, { route: 'reads' })]],
+  ['pass', 'an old connection was at a replica before the fault', [...well, answers(9, 2, kept)]],
+  ['pass', 'one connection got no answer before the fault', [...well, answers(9, null)]],
+  [
+    'inconclusive',
+    'writes that mostly worked are refused',
+    [led, answers(9, 0, denied), answers(50, 1, denied)],
+  ],
+  [undefined, 'its key has no master', [answers(9, 0, { key: 'other' })]],
+])('the result of an address is %s when %s', (verdict, _, events) => {
+  expect(judged(events)?.verdict).toBe(verdict);
+});
+
+test('a stall does not excuse a replaced master that keeps serving an old connection', () => {
+  const events = [...well, answers(16, 0, kept), answers(29, 0, kept)];
+  expect(judged(events, [], stallFrom(16, 29))).toMatchObject({
+    id: 'single-master',
+    verdict: 'fail',
+  });
+});
+
+test('the run waits for no more connections once another address has failed', () => {
+  const shortfall = (...more) =>
+    connectionShortfall(bareIndex([...takeover, led, ...more], { topology }), fault, us(30));
+  const other = { address: 'other' };
+  expect(shortfall()).toContain('only 0 new connections');
+  expect(shortfall(answers(9, 0, other), answers(50, 2, other))).toBeNull();
+});
+
+test.each([
+  ['single-master', 'pass', 1],
+  ['single-master', 'fail', undefined],
+  ['no-ghosts', 'pass', undefined],
+])(
+  'an address that first answers after the fault gives %s (%s) %s exemption',
+  (id, verdict, count) => {
+    const finding = judged([answers(9, null), answers(50, 1)], [{ ...passedFinding, id, verdict }]);
+    expect(finding?.exemptions?.length).toBe(count);
+  },
+);
+
+describe("the master's term", () => {
+  const term = (events, change = {}) =>
+    masterTermOf(bareIndex(events, { topology }), { ...fault, ...change }, key);
+  const asReplica = (seconds, index = 0) => viewAt(seconds, serverView(index, 2));
+  test('begins with the takeover, and the old one ends with its first demotion in the fault', () => {
+    const meanwhile = [
+      viewAt(11, unreachable(serverView(0, null))),
+      viewAt(20, serverView(0, null)),
+    ];
+    const demotions = [asReplica(5), asReplica(25), asReplica(26), asReplica(101, 1)];
+    const { sinceUs, demoted } = term([...takeover, ...meanwhile, ...demotions]);
+    expect([sinceUs, ...demoted]).toEqual([us(15), ['run-0', us(25)]]);
+  });
+  test('covers the whole fault if the master stays', () => {
+    expect(term([asReplica(50, 1)], { after: fault.before }).sinceUs).toBe(fault.beginUs);
+  });
+  test.each(['before', 'after'])('is unknown without a master %s the fault', (when) => {
+    expect(term([], { [when]: indexedFault().before })).toBeNull();
+  });
 });

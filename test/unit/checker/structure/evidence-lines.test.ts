@@ -3,12 +3,14 @@ import { indexEvidence } from '../../../../src/checker/index-evidence.ts';
 import { type RunIndex, worldAt } from '../../../../src/checker/run-index.ts';
 import { assertOnlyFindings } from '../../../../src/checker/structure/assert-only.ts';
 import { authFinding } from '../../../../src/checker/structure/auth.ts';
+import { eligibleFinding } from '../../../../src/checker/structure/eligible.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { TopologyName } from '../../../../src/model/plan.ts';
 import { expectationOf } from '../../../../src/topology/cluster/expectation.ts';
 import { type ClusterNow, podState, type ViewChange, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, plan } from '../script-plan.ts';
 import { at, runIndexOf } from '../small-index.ts';
+import { bareIndex, existingPlan, violationsFrom } from './bare-index.ts';
 import { structureEvidence } from './structure-evidence.ts';
 
 const now: ClusterNow = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
@@ -172,4 +174,46 @@ describe('auth-enforced', () => {
       evidence: [text],
     });
   });
+});
+
+describe('an existing set-up', () => {
+  const broken = violationsFrom(1, 'link');
+  test.each([
+    ['pass', 'healthy for all of 1m40s', [], {}],
+    ['pass', 'healthy after 5.0s', [broken, violationsFrom(5)], {}],
+    ['fail', 'there is no live pod replication', [broken], {}],
+    ['inconclusive', expect.stringContaining('observed for only 1.0s'), [], { endUs: 1e6 }],
+  ])('%s: %s', (verdict, observed, events, change) => {
+    expect(assertOnlyFindings(bareIndex(events, { plan: existingPlan, ...change }))).toMatchObject([
+      { verdict, observed },
+    ]);
+  });
+
+  test('gets a check that does not apply to it only if that is violated', () => {
+    const usual = bareIndex([]).topology;
+    const topology = { ...usual, checks: [{ ...usual.checks[0], applies: () => false }] };
+    expect(assertOnlyFindings(bareIndex([], { topology }))).toEqual([]);
+    expect(assertOnlyFindings(bareIndex([broken], { topology }))).toMatchObject([
+      { verdict: 'fail' },
+    ]);
+  });
+
+  test.each([
+    ['pass', 'nofailover', [], 'may replace redis-0'],
+    ['fail', 'nofailover', [4], 'every replica of redis-1 has cluster-replica-no-failover'],
+    [undefined, 'fail', [3, 4, 5], undefined],
+  ])(
+    'replica-eligible is %s with the flag %s on the replicas %j',
+    (verdict, flag, replicas, text) => {
+      const flagged: ViewChange = (_pod, _ms, server) => ({
+        ...server,
+        nodes: server.nodes.map((node) =>
+          replicas.map(idOf).includes(node.id) ? { ...node, flags: [...node.flags, flag] } : node,
+        ),
+      });
+      const finding = eligibleFinding(bareIndex(set(0, flagged)));
+      expect(finding?.verdict).toBe(verdict);
+      expect(finding?.evidence[0]).toEqual(text && expect.stringContaining(text));
+    },
+  );
 });

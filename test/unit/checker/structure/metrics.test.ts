@@ -1,7 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { worldAt } from '../../../../src/checker/run-index.ts';
+import { metricsFinding, missingMetrics } from '../../../../src/checker/structure/metrics.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
+import { worldOf } from '../../topology/replication-world.ts';
 import { check, failedChecks, judge } from '../judging.ts';
+import { indexedFault } from '../small-index.ts';
+import { bareIndex, containerOf, podAt } from './bare-index.ts';
 
 /**
  * Goal: what Prometheus is told is judged by what the servers say, and where nobody exports nothing is judged.
@@ -105,5 +109,43 @@ describe('metrics', () => {
     const others = asked(() => ({ up: null, role: null, error: 'no redis_up' }));
     expect(ids(others)).not.toContain('metrics');
     expect(others.verdict).toBe('pass');
+  });
+});
+
+describe('the only exporter, beside the master,', () => {
+  const scrape = (change = {}) => ({
+    kind: 'metrics',
+    atUs: 0,
+    faultId: 'f1',
+    stage: 'after',
+    pod: 'redis-0',
+    uid: 'uid-0',
+    container: 'exporter',
+    up: true,
+    role: 'master',
+    ...change,
+  });
+  const recreated = [podAt(1, 0, containerOf({ name: 'exporter' })), podAt(2, 0)];
+  test.each([
+    ['need not report a role', [scrape({ role: null })], {}, 'pass', 0],
+    ['must be asked after this fault', [scrape({ faultId: 'f2' })], {}, 'inconclusive', 1],
+    ['must be that of the present pod', [scrape({ uid: 'old' })], {}, 'inconclusive', 1],
+    [
+      'counts while its pod lists no container',
+      [scrape({ up: false }), ...recreated],
+      {},
+      'fail',
+      0,
+    ],
+    [
+      'is not missed without an injection',
+      [scrape({ stage: 'before' })],
+      { injectedUs: null },
+      'inconclusive',
+      0,
+    ],
+  ])('%s', (_, events, change, verdict, missing) => {
+    const run = bareIndex(events, { faults: [indexedFault({ after: worldOf(), ...change })] });
+    expect([metricsFinding(run)?.verdict, missingMetrics(run).length]).toEqual([verdict, missing]);
   });
 });

@@ -198,3 +198,46 @@ test.each([
     });
   },
 );
+
+test.each([
+  ['fail', 'a bystander crashes during a stall', [podAt(20, 1, endedWith(1))], stallFrom(10, 20)],
+  ['fail', "a bystander's run_id changes", [runs(20, 'second', 1)], {}],
+  [
+    'inconclusive',
+    'a bystander is removed',
+    [{ kind: 'pod-gone', atUs: us(20), uid: 'uid-1' }],
+    {},
+  ],
+  ['pass', "the victim's restart is counted late", [podAt(5, 0), podAt(50, 0, endedWith(1))], {}],
+  ['pass', "the victim's run_id changes in the window", [runs(5, 'a', 0), runs(35, 'b', 0)], {}],
+  ['fail', "the victim's run_id changes after it", [runs(5, 'a', 0), runs(41, 'b', 0)], {}],
+  ['pass', 'a successor keeps its run_id', [runs(15, 'a'), runs(50, 'a')], {}],
+  ['pass', 'an app restarts', [podAt(5, 3), { ...podAt(50, 3, endedWith(1)), part: 'other' }], {}],
+  [
+    'fail',
+    'a successor crashes while a stall kills another pod',
+    [runs(15, 'a'), podAt(34, 1, endedWith(137)), runs(35, 'b')],
+    stallFrom(10, 35),
+  ],
+])('%s, and no blame on the host: %s', (verdict, _, events, stall) => {
+  const finding = judged(events, stall);
+  expect([finding.verdict, finding.starved]).toEqual([verdict, undefined]);
+});
+
+test("a bystander's crash is listed once, and is not called a kill", () => {
+  const events = [podAt(5, 1), runs(5, 'run-1', 1), podAt(50, 1, endedWith(1)), runs(51, 'b', 1)];
+  const { evidence, symptoms } = judged(events, {}, { ...passedFinding, verdict: 'fail' });
+  expect([evidence.length, symptoms]).toEqual([1, []]);
+});
+
+test('a successor may restart while the set-up has not recovered', () => {
+  const run = bareIndex([runs(15, 'a'), runs(50, 'b')]);
+  expect(withBystanders(run, fault, passedFinding, null).verdict).toBe('pass');
+});
+
+test('a liveness probe that keeps failing is a warning for its own fault', () => {
+  const probes = ['unreported', 'failing', 'waiting'].map((state) => ({ pod: state, state }));
+  const risks = (faultId) => judged([{ kind: 'unprobed', atUs: 0, faultId, probes }]).risks;
+  expect(risks('f1')).toMatchObject([{ id: 'liveness-probe-failing', subject: 'failing' }]);
+  expect(risks('f2')).toBeUndefined();
+});

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import { type IndexedFault, worldAt } from '../../../../src/checker/run-index.ts';
-import { mostSevere, storageOf } from '../../../../src/checker/structure/storage.ts';
+import { mostSevere, outlives, storageOf } from '../../../../src/checker/structure/storage.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { FaultTarget } from '../../../../src/model/fault.ts';
 import { expectationOf } from '../../../../src/topology/cluster/expectation.ts';
@@ -160,4 +160,54 @@ test('a finding takes the most severe contradiction', () => {
   expect(mostSevere(['sure', 'possible'])).toEqual({ contradiction: 'sure' });
   expect(mostSevere([null, 'possible'])).toEqual({ contradiction: 'possible' });
   expect(mostSevere([null])).toEqual({});
+});
+
+test.each([
+  ['that is still there proves that the storage survived', {}, {}, 'sure'],
+  ['that is gone proves nothing', {}, { value: null }, null],
+  ['with another value proves nothing', {}, { value: 'other' }, null],
+  ['that never existed proves nothing', { value: null }, {}, null],
+  ['that was not read again proves nothing', {}, { key: '{hits}2' }, null],
+  ['of another shard proves nothing', { key: 'foo' }, {}, null],
+  ['is not a read of the counter', { purpose: 'counter' }, {}, null],
+])('a canary %s', (_, always, later, contradiction) => {
+  const read = { kind: 'canary', purpose: 'canary', key: '{hits}1', value: 'v', ...always };
+  const reads = [at(1, { ...read, stage: 'before' }), at(2, { ...read, stage: 'after', ...later })];
+  expect(ofKey([...off, ...reads], fault())).toBe(contradiction);
+});
+
+test.each([
+  ['no', 'it writes no files', {}, {}],
+  ['yes', 'its files are on a claim', {}, { persists: true, mayForget: false }],
+  ['unknown', 'its files may be lost', {}, { persists: true, mayForget: true }],
+  ['unknown', 'it was asked only for another fault', {}, { faultId: 'f2' }],
+  ['unknown', 'it was asked only afterwards', {}, { stage: 'after' }],
+  ['unknown', 'only another server was asked', {}, { pod: 'redis-3' }],
+  ['yes', 'the fault takes another server', { targets: [replica] }, {}],
+  ['yes', 'the fault takes its Sentinel', { targets: [{ ...victim, role: 'sentinel' }] }, {}],
+  ['yes', 'the fault ends no process', { name: 'dns' }, {}],
+])("a server's data outlives a group of faults: %s, if %s", (answer, _, change, snapshot) => {
+  const events = [{ ...told(false, 'redis-0'), ...snapshot }];
+  expect(outlives({ events }, [fault(change)], ({ pod }) => pod === 'redis-0')).toBe(answer);
+});
+
+test.each([
+  ['of the same shard proves that the storage survived', 100, 5e6, 'sure'],
+  ['of another shard does not', 10_000, 5e6, null],
+  ['from after the fault began does not', 100, 15e6, null],
+])('a surviving write %s', (_, slot, startUs, contradiction) => {
+  const ledger = { kind: 'ledger', key: 'k', owner: 'x', offset: 0, entries: ['a'], last: true };
+  const events = [initial('hits', 100), initial('k', slot), ledger].map((body) => at(0, body));
+  const run = runIndexOf([...events, ...off], [request({ key: 'k', startUs })]);
+  expect(storageOf({ ...run, faults: [fault()] }).ofKey('hits')).toBe(contradiction);
+});
+
+test('a joint group leaves losses to its claim, except writes that began after it', () => {
+  const run = runIndexOf(
+    [at(0, initial('hits', 100))],
+    [request(), request({ id: 'b', startUs: 101e6 })],
+  );
+  const { ofKey, ofWrite } = storageOf({ ...run, faults: [fault({ traits: { joint: true } })] });
+  expect(ofKey('hits')).toBeNull();
+  expect([0, 1].map((index) => ofWrite({ key: 'hits' }, index))).toEqual([null, 'sure']);
 });

@@ -21,3 +21,11 @@ test('the default recovery deadline moves by the time in which a load advanced',
 test('a data transfer does not extend an explicit --green-within', () => {
   expect(deadlineMs([recover, loading], 25_000)).toBe(25_000);
 });
+
+test("only the wait for this fault's recovery counts a load", () => {
+  const earlier = [
+    { ...recover, atUs: 5e6 },
+    { ...recover, atUs: 12e6, name: 'hold' },
+  ];
+  expect(deadlineMs([...earlier, recover, loading])).toBe(deadlineMs([recover, loading]));
+});
