@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { formedFinding, objectionToStart } from '../../../../src/checker/structure/start/formed.ts';
-import { podOf } from '../../topology/replication-world.ts';
+import { podOf, serverView } from '../../topology/replication-world.ts';
 import { plan } from '../script-plan.ts';
 import { indexedFault } from '../small-index.ts';
 import {
@@ -14,6 +14,7 @@ import {
   stallFrom,
   unlistedFrom,
   us,
+  viewAt,
   violationsFrom,
 } from './bare-index.ts';
 
@@ -93,18 +94,32 @@ describe('before the first fault', () => {
 
 describe('a slow host', () => {
   const refuses = (error) => ({ kind: 'writes-refused', atUs: us(50), pod: 'redis-0', error });
+  const rejected = [
+    viewAt(1, { ...serverView(1, 0), status: 'refused', server: null }),
+    { kind: 'log-excerpt', atUs: us(50), about: 'sync', uid: 'uid-1', lines: ['WRONGPASS'] },
+  ];
   const unformed = { kind: 'formed', atUs: us(50), ok: false, failure: { kind: 'defect' } };
   test.each([
     ['may explain a timeout', [gaveUp('deadline')], true],
     ['may explain a timeout with killed pods', [killed, gaveUp('deadline')], true],
     ['does not explain a timeout with crashes', [failing, gaveUp('deadline')], false],
     ['does not explain a timeout after a defect', [unformed, gaveUp('deadline')], false],
+    ["does not explain a replica's wrong password", [...rejected, gaveUp('deadline')], false],
     ['may explain a loop of kills', [killed, gaveUp('defect')], true],
     ['may explain too few replicas', [refuses('NOREPLICAS')], true],
     ['does not explain full memory beside them', [refuses('NOREPLICAS'), refuses('OOM')], false],
   ])('%s', (_, events, mayExplain) => {
     const { verdict, dependsOnHost } = judged(events);
     expect([verdict, dependsOnHost !== undefined]).toEqual(['fail', mayExplain]);
+  });
+
+  test('may explain a violation by the time since the set-up was last healthy', () => {
+    const load = { kind: 'phase', atUs: us(20), name: 'load-before', edge: 'begin' };
+    expect(judged([load, ...wrong('link')]).dependsOnHost).toMatchObject([
+      { period: span(0, 100) },
+      { period: span(50, 100) },
+    ]);
+    expect(judged(wrong('link')).dependsOnHost).toHaveLength(1);
   });
 
   const waiting = containerOf({ state: 'waiting', ready: false });

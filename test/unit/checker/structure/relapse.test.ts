@@ -62,6 +62,7 @@ describe('the deadline', () => {
   });
   test.each([
     ['counts from when the last victim was gone', landed(30), {}, 'pass'],
+    ['is not moved by another stage of the fault', { ...landed(30), stage: 'release' }, {}, 'fail'],
     ['is not moved by the victim of another fault', landed(30, 'f2'), {}, 'fail'],
     [
       'counts from the release of a held victim',
@@ -198,6 +199,15 @@ describe('with a deadline of 60 s, a window of 10 s and a node timeout of 5 s', 
     expect(over(parts).verdict).toBe(verdict);
   });
 
+  test.each([
+    ['fail', 'a missed poll', [unpolled, link]],
+    ['inconclusive', 'a poll that shows the right one', [link]],
+  ])('%s: a wrong address is interrupted by %s', (verdict, _, between) => {
+    const { address } = sampleViolations;
+    const parts = [until(62, address), until(65, ...between), until(70, address)];
+    expect(over(parts, { deadlineUs: us(200) }).verdict).toBe(verdict);
+  });
+
   const id = 'endpoint-follows-master';
   const astray = { ...detailed({ kind: 'service-astray', addresses: [], ips: [] }), check: id };
   const other = { ...link, check: id };
@@ -256,3 +266,21 @@ describe('with a deadline of 60 s, a window of 10 s and a node timeout of 5 s', 
     );
   });
 });
+
+test.each([
+  ['pass', 'within', 50, 60],
+  ['inconclusive', 'from before', 40, 60],
+  ['inconclusive', 'beyond', 50, 70],
+])(
+  '%s: polls are missing %s a silence of the observer after the window',
+  (verdict, _, from, to) => {
+    const events = [
+      { kind: 'phase', atUs: us(30), name: 'window', edge: 'end' },
+      { kind: 'blind', atUs: us(60), ...span(50, 60) },
+    ];
+    const fault = indexedFault();
+    expect(judged(events, fault, { faults: [fault], ...unlistedFrom(from, to) })?.verdict).toBe(
+      verdict,
+    );
+  },
+);

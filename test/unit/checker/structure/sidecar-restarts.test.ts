@@ -241,3 +241,23 @@ test('a liveness probe that keeps failing is a warning for its own fault', () =>
   expect(risks('f1')).toMatchObject([{ id: 'liveness-probe-failing', subject: 'failing' }]);
   expect(risks('f2')).toBeUndefined();
 });
+
+test.each([
+  ['master-delete', 'pass'],
+  ['dns', 'fail'],
+])("the target's crash during %s is a %s", (name, verdict) => {
+  const run = bareIndex([podAt(20, 0, endedWith(1))]);
+  expect(withBystanders(run, { ...fault, name }, passedFinding, us(30)).verdict).toBe(verdict);
+});
+
+test("a bystander's crash is not hidden by polls of another server with the same turn", () => {
+  const looks = { kind: 'looks', atUs: us(52), looks: [{ uid: 'uid-1', turn: 2, agoUs: 0 }] };
+  const crash = [
+    podAt(50, 1, endedWith(1), containerOf({ name: 'exporter' })),
+    runs(51, 'b', 1, 2),
+  ];
+  expect(judged([runs(5, 'run-1', 1), runs(6, 'run-2', 2, 2), ...crash, looks])).toMatchObject({
+    verdict: 'fail',
+    observed: expect.stringContaining('redis Error'),
+  });
+});

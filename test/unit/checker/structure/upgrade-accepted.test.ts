@@ -198,6 +198,18 @@ describe("an operator's rollout", () => {
     expect(by({}).note).toContain('may have ignored a part');
   });
 
+  test('is untested if a workload may only have another generated name', () => {
+    const side = (name, event) => ({
+      kind: 'server-settings',
+      servers: [],
+      digests: { [name]: {} },
+      ...event,
+    });
+    const sides = ['installed', 'upgraded'].map((stage) => side('kv-a', { stage }));
+    const verdict = (name) => by({}, ...sides, side(name, { kind: 'fresh-install' })).verdict;
+    expect(['kv-a', 'kv-b'].map(verdict)).toEqual(['pass', 'inconclusive']);
+  });
+
   const silent = (role) => ({ servers: [{ pod: 'kv-0', role, unread: { isRefused: true } }] });
   const unrecorded = { digests: undefined };
   test.each([
