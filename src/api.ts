@@ -7,7 +7,6 @@ import type { CureResult } from './change/cure/result.ts';
 import type { ChangeResult } from './change/result.ts';
 import { planFlags } from './cli/commands.ts';
 import type { FixResult } from './fix/result.ts';
-import type { FixContext } from './fix/runs.ts';
 import type { LintResult, LiveResult } from './lint/result.ts';
 import { ChaosError, InfrastructureError, InterruptedError, UsageError } from './model/errors.ts';
 import type { FaultName } from './model/fault.ts';
@@ -20,6 +19,7 @@ import { didYouMean } from './model/text/suggestion.ts';
 import { type FailOn, parseFailOn } from './model/verdict/warning.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from './plan/plan-source.ts';
 import type { Progress } from './run/watch/progress.ts';
+import type { CommandContext } from './trials/runs.ts';
 
 export type { LintFinding, Severity } from './lint/result.ts';
 export type { Position } from './model/errors.ts';
@@ -211,13 +211,7 @@ export async function checkChange(options: ChangeOptions): Promise<ChangeResult>
   };
   return alone(options, async (context) => {
     const { checkAgainstRef } = await import('./change/against-ref.ts');
-    const { runnerWith } = await import('./change/runner.ts');
-    const { planPath, source } = request;
-    const runner = runnerWith({
-      ...context,
-      invocation: { planPath, flags: source.values, judge: ['run', base] },
-    });
-    return checkAgainstRef(request, lintOnly ? null : runner, context.signal);
+    return checkAgainstRef(request, lintOnly ? null : context, context.signal);
   });
 }
 
@@ -244,7 +238,7 @@ export async function judgeEdits(options: EditsOptions): Promise<CureResult> {
 
 function alone<Result>(
   options: RunOptions,
-  work: (context: FixContext) => Promise<Result>,
+  work: (context: CommandContext) => Promise<Result>,
 ): Promise<Result> {
   return withProgress(options, async (progress, signal) => {
     if (calls.running > 1) throw new UsageError(overlap);

@@ -1,16 +1,17 @@
 /** The Action with `base`: runs the required check, and publishes its result. */
 
+import { invocationOf } from '../change/against-ref.ts';
 import { requireBase } from '../change/base/base-checkout.ts';
 import { checkChange } from '../change/check-change.ts';
-import type { Runner } from '../change/context.ts';
 import type { ChangeResult, UnblockingAdvice } from '../change/result.ts';
 import { changeLines, changeMarkdown, shownVerdict, waysMarkdown } from '../change/result-text.ts';
-import { runnerWith } from '../change/runner.ts';
 import { isComparison } from '../lint/catalogue.ts';
 import type { Plan } from '../model/plan.ts';
 import { allowingPrograms } from '../model/release-file.ts';
 import { withinLimit } from '../report/markdown.ts';
-import { newRunId } from '../run/launch.ts';
+import { type Launch, newRunId } from '../run/launch.ts';
+import type { RunsOptions } from '../trials/runs.ts';
+import type { RunHead, Trial } from '../trials/trial.ts';
 import { annotate, annotationsOf } from './annotations.ts';
 import { compareWithBaseline, worseThanBaseline } from './baseline.ts';
 import { commentIn, commentNote, commentPart } from './comment.ts';
@@ -18,9 +19,16 @@ import { actionInputs, defaultProvider } from './input-table.ts';
 import { type ActionInputs, inputLines } from './inputs.ts';
 import { annotateFindings } from './lint-step.ts';
 import { setOutputs } from './outputs.ts';
-import { actionStateDir, annotateRun, beginRun, endRun, maskPassword } from './run-step.ts';
-import { saveRunBeside } from './state.ts';
-import { logAnnotation, logFolded, logLines, logText } from './step-log.ts';
+import {
+  annotateRun,
+  beginMainRun,
+  endRun,
+  launchInStep,
+  maskPassword,
+  stepContext,
+} from './run-step.ts';
+import { saveSharedJournal } from './state.ts';
+import { logAnnotation, logFolded, logLines } from './step-log.ts';
 import { addToSummary } from './summary.ts';
 
 export async function changeStep(
@@ -28,27 +36,22 @@ export async function changeStep(
   plan: Plan,
   inputs: ActionInputs,
   signal: AbortSignal,
-  { run, runBeside }: Omit<Runner, 'say'> = runnerInStep(inputs, signal),
+  running: RunsOptions = runsInStep(inputs, signal),
 ): Promise<'success' | 'failure'> {
   await requireBase('input base', base);
   maskPassword(plan);
   // These outputs stay if the step is killed.
   setOutputs({ verdict: 'error', changed: 'true', 'upgrade-verdict': 'skipped' });
   let ofBaseline = '';
-  const runner: Runner = {
-    say: logText,
-    ...(runBeside && { runBeside }),
-    async run(own, kind, ...rest) {
-      if (kind === 'upgrade') setOutputs({ 'upgrade-verdict': 'error' });
-      const ran = await run(own, kind, ...rest);
-      if (kind !== 'fresh-install' || inputs.baseline === null || ran.failure !== null) return ran;
-      const { isWorse, note } = compareWithBaseline(inputs.baseline, ran.reportDir);
-      ofBaseline = note;
-      return isWorse ? { ...ran, objection: worseThanBaseline } : ran;
-    },
+  const objectTo = ({ reportDir }: Trial): string | null => {
+    if (inputs.baseline === null) return null;
+    const { isWorse, note } = compareWithBaseline(inputs.baseline, reportDir);
+    ofBaseline = note;
+    return isWorse ? worseThanBaseline : null;
   };
   const request = { ...inputs, base, defaultProvider, workflowInputs: planInputs() } as const;
-  const result = await checkChange({ ...request, permit: allowingPrograms }, plan, runner, signal);
+  const hooks = { permit: allowingPrograms, objectTo };
+  const result = await checkChange({ ...request, ...hooks }, plan, running, signal);
   const { verdict, changed, upgradeVerdict } = result;
   setOutputs({ verdict, changed: String(changed), 'upgrade-verdict': upgradeVerdict });
   await addToSummary(withinLimit(changeMarkdown(result, 'summary', ofBaseline), 'the log'));
@@ -60,41 +63,23 @@ export async function changeStep(
 }
 
 /** The figures in the outputs are those of the fresh install. */
-function runnerInStep(
-  { baseline, verifyFix, planPath, source }: ActionInputs,
-  signal: AbortSignal,
-): Omit<Runner, 'say'> {
-  const judge = ['run', `origin/${process.env.GITHUB_BASE_REF || 'HEAD'}`] as const;
-  const invocation = { planPath, flags: source.values, judge };
-  const runBeside: Runner['runBeside'] = async (plan, ...rest) => {
-    const runId = newRunId();
-    saveRunBeside(runId);
-    const progress = { say: (text: string) => logText(text), phase() {}, status() {}, end() {} };
-    return runnerWith({
-      runId,
-      stateDir: actionStateDir(),
-      progress,
-      signal,
-      invocation,
-    }).runBeside(plan, ...rest);
-  };
-  const run: Runner['run'] = async (plan, kind, ...rest) => {
-    const isFirst = kind === 'fresh-install';
-    const options = await beginRun(plan, isFirst, signal);
-    try {
-      const ran = await runnerWith({ ...options, baseline, verifyFix, invocation }).run(
-        plan,
-        kind,
-        ...rest,
-      );
-      if (kind !== 'routes') endRun(plan, isFirst, ran);
-      if (isFirst) commentIn(ran.reportDir);
+function runsInStep(inputs: ActionInputs, signal: AbortSignal): RunsOptions {
+  const id = newRunId();
+  saveSharedJournal(id);
+  function launchOf({ isMain = false, freshInstall, triesRoutes }: RunHead): Launch {
+    return async (plan, options) => {
+      if (isMain) await beginMainRun(plan, signal);
+      if (freshInstall) setOutputs({ 'upgrade-verdict': 'error' });
+      const baseline = isMain ? inputs.baseline : null;
+      const ran = await launchInStep(isMain && inputs.verifyFix)(plan, { ...options, baseline });
+      if (!triesRoutes) endRun(plan, isMain, ran);
+      if (isMain) commentIn(ran.reportDir);
       return ran;
-    } finally {
-      options.progress.end();
-    }
-  };
-  return { run, runBeside };
+    };
+  }
+  const base = `origin/${process.env.GITHUB_BASE_REF || 'HEAD'}`;
+  const invocation = invocationOf('run', { ...inputs, base });
+  return { ...stepContext(signal), id, launchOf, invocation };
 }
 
 function planInputs(): Record<string, readonly string[]> {

@@ -31,8 +31,8 @@ export async function postStep(signal: AbortSignal): Promise<'success' | 'failur
   const state = readState();
   if (state === null) return nothing('main made nothing');
   const outcomes = [await undoRun(state, signal)];
-  if (state.besideRunId)
-    outcomes.push(await undoRun({ ...state, runId: state.besideRunId }, signal));
+  if (state.sharedId)
+    outcomes.push(await undoRun({ ...state, runId: state.sharedId, keep: 'never' }, signal));
   return outcomes.includes('failure') ? 'failure' : 'success';
 }
 

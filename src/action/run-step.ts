@@ -8,10 +8,12 @@ import { systemClock } from '../platform/clock.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { resultLines } from '../report/result-text.ts';
 import { summaryText } from '../report/summary-text.ts';
-import { launch, newRunId } from '../run/launch.ts';
+import { type Launch, launch, newRunId } from '../run/launch.ts';
 import { isInterrupted } from '../run/run.ts';
 import type { RunResult } from '../run/run-options.ts';
 import { journalDir } from '../run/undo/journal.ts';
+import type { CommandContext } from '../trials/runs.ts';
+import { verifyingFix } from '../trials/verify-fix.ts';
 import { annotate, annotationsOf, runAnnotations } from './annotations.ts';
 import { heldAgainst } from './baseline.ts';
 import { commentReport, commentVerdict } from './comment.ts';
@@ -30,17 +32,18 @@ export async function runStep(
   { failOn, failOnInconclusive, baseline, suite, verifyFix, planPath, source }: ActionInputs,
   signal: AbortSignal,
 ): Promise<'success' | 'failure'> {
-  const begun = await beginRun(suite ? { ...plan, keep: 'never' } : plan, true, signal);
-  const { runId, stateDir, progress } = begun;
-  const options = { stateDir, progress, signal, lintSettings, patchLint };
+  const runId = newRunId();
+  const options = { ...stepContext(signal), lintSettings, patchLint };
+  await beginMainRun(plan, signal);
   try {
     if (suite !== null) {
+      saveRun({ runId, journalDir: journalDir(options.stateDir), keep: 'never' });
       const report = await suiteStep(plan, { ...suite, ...options, suiteId: runId });
       const concluded = conclude({ ...report, run: report.suite }, failOnInconclusive);
       return failOn !== 'warning' || hasNoWarnings(report) ? concluded : 'failure';
     }
     const invocation = { planPath, flags: source.values };
-    const ran = await launch(plan, { ...begun, ...options, baseline, verifyFix, invocation });
+    const ran = await launchInStep(verifyFix)(plan, { ...options, runId, baseline, invocation });
     const { report, reportDir, lastTime, failure } = ran;
     endRun(plan, true, ran);
     if (failure === null) setOutputs({ verdict: report.verdict });
@@ -54,45 +57,38 @@ export async function runStep(
     const tolerated = failOn !== 'warning' || hasNoWarnings(report);
     return held && tolerated ? concluded : 'failure';
   } finally {
-    progress.end();
+    options.progress.end();
   }
 }
 
-/**
- * Tells `post` of a run before it creates anything, and returns the options for its launch.
- * @param isFirst whether it is the run that sets the step's outputs
- */
-export async function beginRun(
-  plan: Plan,
-  isFirst: boolean,
-  signal: AbortSignal,
-): Promise<Parameters<typeof launch>[1]> {
+export function stepContext(signal: AbortSignal): CommandContext {
   const startUs = systemClock.nowUs();
-  const [runId, keptIn] = [newRunId(), actionStateDir()];
-  saveRun({ runId, journalDir: journalDir(keptIn), keep: plan.keep });
-  if (isFirst) {
-    setOutputs(earlyOutputs(plan.seed, resolve(plan.reportDir)));
-    maskPassword(plan);
-    await logRunnerPrograms(plan, signal);
-  }
-  return {
-    runId,
-    stateDir: keptIn,
-    signal,
-    progress: openStepLog(() => (systemClock.nowUs() - startUs) / 1000),
-    // The first run has cleaned up by then, so `post` looks after the second.
-    onSecondRun: (id) => saveRun({ runId: id, journalDir: journalDir(keptIn), keep: 'never' }),
-  };
+  const progress = openStepLog(() => (systemClock.nowUs() - startUs) / 1000);
+  return { stateDir: actionStateDir(), progress, signal };
 }
 
-type Ended = Omit<RunResult, 'lastTime'> & Partial<RunResult>;
+/** Tells `post` of each run before it creates anything. The run before has cleaned up by then. */
+export function launchInStep(verifyFix: boolean): Launch {
+  const announced: Launch = (plan, options) => {
+    saveRun({ runId: options.runId, journalDir: journalDir(options.stateDir), keep: plan.keep });
+    return launch(plan, options);
+  };
+  return verifyFix ? verifyingFix(announced) : announced;
+}
+
+/** For the run that sets the step's outputs. */
+export async function beginMainRun(plan: Plan, signal: AbortSignal): Promise<void> {
+  setOutputs(earlyOutputs(plan.seed, resolve(plan.reportDir)));
+  maskPassword(plan);
+  await logRunnerPrograms(plan, signal);
+}
 
 /** The output `verdict` stays `error` until the caller has the whole step's. */
-export function endRun(plan: Plan, isFirst: boolean, ran: Ended): void {
+export function endRun(plan: Plan, isMain: boolean, ran: RunResult): void {
   const { report, reportDir, lastTime, failure } = ran;
   if (!isInterrupted(failure)) saveVerdict(failure === null ? report.verdict : 'error');
   const summaryFile = join(reportDir, 'summary.md');
-  if (isFirst) setOutputs({ ...reportOutputs(report, reportDir, summaryFile), verdict: 'error' });
+  if (isMain) setOutputs({ ...reportOutputs(report, reportDir, summaryFile), verdict: 'error' });
   logFolded('every check', () => logText(summaryText(report, plan.reportDir, lastTime)));
 }
 
@@ -136,7 +132,7 @@ function hasNoWarnings({ warnings = [] }: Pick<Report, 'warnings'>): boolean {
  * The journal and the kubeconfigs are in the job's temporary folder: `post` of the same job
  * finishes what the journal holds, and the runner empties the folder afterwards.
  */
-export function actionStateDir(): string {
+function actionStateDir(): string {
   const temp = process.env.RUNNER_TEMP;
   return temp ? join(temp, 'redis-k8s-chaos') : stateDir();
 }

@@ -9,8 +9,8 @@ import type { Verdict } from '../model/verdict/verdict.ts';
  */
 export interface ActionState {
   readonly runId: string;
-  /** A run in another process, which has a journal of its own. */
-  readonly besideRunId?: string;
+  /** The journal that the runs of a required check share. Nothing in it is kept. */
+  readonly sharedId?: string;
   readonly journalDir: string;
   readonly keep: Plan['keep'];
   /** Null when `main` ended before there was a verdict. */
@@ -27,8 +27,8 @@ export function saveRun(run: Pick<ActionState, 'runId' | 'journalDir' | 'keep'>)
   core.saveState('keep', run.keep);
 }
 
-export function saveRunBeside(runId: string): void {
-  core.saveState('besideRunId', runId);
+export function saveSharedJournal(id: string): void {
+  core.saveState('sharedId', id);
 }
 
 export function saveVerdict(verdict: Verdict): void {
@@ -42,10 +42,10 @@ export function readState(): ActionState | null {
   if (runId === '' || journalDir === '') return null;
   const keep = core.getState('keep');
   const verdict = core.getState('verdict');
-  const besideRunId = core.getState('besideRunId');
+  const sharedId = core.getState('sharedId');
   return {
     runId,
-    ...(besideRunId && { besideRunId }),
+    ...(sharedId && { sharedId }),
     journalDir,
     keep: keeps.find((name) => name === keep) ?? 'never',
     verdict: verdicts.find((name) => name === verdict) ?? null,

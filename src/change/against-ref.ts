@@ -7,11 +7,12 @@ import type { Plan } from '../model/plan.ts';
 import { pathKind } from '../platform/files.ts';
 import { planFrom } from '../source/plan-from.ts';
 import { usingReportFolder } from '../stored/folder-claim.ts';
+import type { RunsOptions } from '../trials/runs.ts';
 import { inBase, requireBase } from './base/base-checkout.ts';
 import { resolveBaseDependencies } from './base/base-dependencies.ts';
 import { isRevision, openGitBase } from './base/git-base.ts';
 import { checkChange } from './check-change.ts';
-import type { ChangeRequest, Runner } from './context.ts';
+import type { ChangeRequest } from './context.ts';
 import type { ChangeResult } from './result.ts';
 
 type RefRequest = Pick<
@@ -19,15 +20,16 @@ type RefRequest = Pick<
   'base' | 'planPath' | 'source' | 'failOn' | 'jobs' | 'permit'
 >;
 
-/** @param runner null for the static part alone */
+/** @param running null for the static part alone */
 export function checkAgainstRef(
   given: RefRequest,
-  runner: Runner | null,
+  running: RunsOptions | null,
   signal: AbortSignal,
 ): Promise<ChangeResult> {
+  const invocation = invocationOf('run', given);
   return withBase(given, signal, async (request, plan, commit) => {
-    const check = () => checkChange(request, plan, runner, signal);
-    const result = await (runner ? check() : withConfinedSchemas(check));
+    const check = () => checkChange(request, plan, running && { ...running, invocation }, signal);
+    const result = await (running ? check() : withConfinedSchemas(check));
     if (commit === null) return result;
     const lack = result.isCompared
       ? ''
@@ -35,6 +37,13 @@ export function checkAgainstRef(
     const text = `commit ${commit.slice(0, 12)}, the merge base of ${given.base} and HEAD${lack}`;
     return { ...result, notes: [...result.notes, { level: 'notice', title: 'base', text }] };
   });
+}
+
+export function invocationOf(
+  command: 'run' | 'fix',
+  { base, planPath, source }: Pick<RefRequest, 'base' | 'planPath' | 'source'>,
+): RunsOptions['invocation'] {
+  return { planPath, flags: source.values, judge: [command, base] };
 }
 
 /** Does `work` while the base's files are in a folder. `commit` is null if a folder was named. */

@@ -1,10 +1,10 @@
 /** The required check, which the Action, the commands and the API share. */
 
 import { UsageError } from '../model/errors.ts';
-import { upgradeFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
 import { refuseSharedCluster } from '../run/jobs/capacity.ts';
 import { hasUpgrade } from '../source/upgrade/upgraded-plan.ts';
+import { openRuns, type RunsOptions } from '../trials/runs.ts';
 import type { Change } from './change.ts';
 import { writeChangePage } from './change-page.ts';
 import { atChangedValue, differencesOf } from './compare/differences.ts';
@@ -17,29 +17,24 @@ import {
   type ChangeContext,
   type ChangeRequest,
   ChangeState,
-  counting,
-  type Runner,
   type RunningContext,
 } from './context.ts';
 import type { ChangeResult } from './result.ts';
 import { differenceTexts } from './result-text.ts';
-import { freshInstallStep } from './steps/fresh-install.ts';
-import { gateRun } from './steps/gate.ts';
-import { gateLint, type LintedChange, lintChange } from './steps/lint-change.ts';
-import { withoutOldDefects } from './steps/old-defects.ts';
-import { routesStep } from './steps/routes-step.ts';
+import { blockAfter } from './steps/gate.ts';
+import { gateLint, lintChange } from './steps/lint-change.ts';
+import { runSteps, type StepContext } from './steps/run-steps.ts';
 import { withSameNodes } from './steps/same-nodes.ts';
-import { upgradeStep } from './steps/upgrade-step.ts';
 
 /**
  * No fault for a change that leaves Redis as it is; otherwise lint, the plan's run, the clients'
  * routes and the upgrade from the base, until one of them fails.
- * @param runner null for the static part alone
+ * @param running null for the static part alone
  */
 export async function checkChange(
   request: ChangeRequest,
   given: Plan,
-  runner: Runner | null,
+  running: RunsOptions | null,
   signal: AbortSignal,
 ): Promise<ChangeResult> {
   const plan = await withGuardsOfBase(request, request.permit?.(given) ?? given, signal);
@@ -48,7 +43,7 @@ export async function checkChange(
     throw new UsageError('a base adds the upgrade itself, so the plan must not name one');
   const state = new ChangeState();
   const context = { ...request, plan, state, signal };
-  const change = await readChange(context, runner !== null);
+  const change = await readChange(context, running !== null);
   const { weakened = [] } = change;
   const inPlan = request.planPath ? { file: request.planPath } : {};
   if (plan.provider.confine && !given.provider.confine)
@@ -59,7 +54,7 @@ export async function checkChange(
     state.warn('assertions changed', text, inPlan);
   }
   noteRenderEdits(change, state);
-  const linted = await lintChange(context, change, runner === null);
+  const linted = await lintChange(context, change, running === null);
   const differences =
     change.base && change.renderings
       ? await differencesOf(change.base.source, change.head.source, change.renderings)
@@ -71,19 +66,12 @@ export async function checkChange(
   const whyRun =
     change.whyRun ?? (forRoutes === 'run' ? "a client's new address must follow a failover" : null);
   if (whyRun !== null)
-    runner?.say(
+    running?.progress.say(
       [`testing, because ${whyRun}`, ...differenceTexts(differences).slice(0, 1)].join(': '),
     );
   const ofLint = linted && (await gateLint(linted, change, context));
-  const block =
-    ofLint ??
-    (runner &&
-      (await runStages(
-        { ...context, runner, change: { ...change, whyRun } },
-        linted,
-        hasNewRoutes,
-      ))) ??
-    gateGaps(context);
+  const toTest = { ...context, change: { ...change, whyRun }, linted, hasNewRoutes };
+  const block = ofLint ?? (running && (await gateRuns(toTest, running))) ?? gateGaps(context);
   const isUntested = whyRun === null && change.isUnfollowed === true;
   const { assumes } = plan.setup;
   const result: ChangeResult = {
@@ -93,7 +81,7 @@ export async function checkChange(
       block?.reason ??
       (isUntested
         ? 'not tested, because watched files change and the rendering of Redis does not'
-        : scopeOfPass(state, whyRun !== null, hasNewRoutes, runner !== null)),
+        : scopeOfPass(state, whyRun !== null, hasNewRoutes, running !== null)),
     changed: whyRun !== null || isUntested,
     isCompared: change.base !== null,
     ...(assumes && { assumes }),
@@ -111,47 +99,29 @@ export async function checkChange(
     waysThrough: block?.waysThrough ?? [],
   };
   const hasRun = !ofLint && (whyRun !== null || hasNewRoutes);
-  const page = runner && writeChangePage(plan.reportDir, result, hasRun);
+  const page = running && writeChangePage(plan.reportDir, result, hasRun);
   return page ? { ...result, page } : result;
 }
 
-async function runStages(
-  given: RunningContext<Change>,
-  linted: LintedChange | null,
-  hasNewRoutes: boolean,
+async function gateRuns(
+  given: Omit<StepContext, 'runs'>,
+  options: RunsOptions,
 ): Promise<Block | null> {
-  const { state, change } = given;
-  const { whyRun, from } = change;
-  if (whyRun === null) {
-    if (change.base && hasNewRoutes) return routesStep({ ...given, change }, null);
-    if (change.isUnfollowed) return null;
+  const { state, change, plan } = given;
+  if (change.whyRun === null && !given.hasNewRoutes) {
     const text = 'a run would test the same as in the base';
-    state.notes.push({ level: 'notice', title: 'no run', text });
+    if (!change.isUnfollowed) state.notes.push({ level: 'notice', title: 'no run', text });
     return null;
   }
-  const fitted = await withSameNodes(withOneRedis(given));
-  const counted = { ...fitted, runner: counting(given.runner, 'why' in from ? 1 : 2) };
-  const { fresh, runner } = await freshInstallStep(counted);
-  const compared = change.base && linted && { context: { ...counted, runner, change }, linted };
-  const { failure, objection } = fresh;
-  const report = compared
-    ? await withoutOldDefects(compared.context, fresh, compared.linted)
-    : fresh.report;
-  const isSameRedis = compared && 'why' in from && from.level === 'notice';
-  // A warning about certain clients may come from their new routes.
-  for (const { id, subjects } of report.warnings ?? [])
-    if (isSameRedis && !(hasNewRoutes && subjects)) state.warningsOfBase.add(id);
-  const { reportDir } = counted.plan;
-  const block = gateRun({ stage: 'fresh-install', reportDir, report }, failure, counted);
-  if (block) return block;
-  if (objection) return { reason: objection, waysThrough: [] };
-  if (compared && (!isSameRedis || hasNewRoutes)) {
-    const ofRoutes = await routesStep(compared.context, fresh.events());
-    if (ofRoutes) return ofRoutes;
-  }
-  if ('why' in from) state.skipped(upgradeFault, from.why, from.level);
-  else if (compared) return upgradeStep(compared.context, from, fresh, compared.linted);
-  return null;
+  const runs = openRuns({ folder: plan.reportDir, expected: 1, writesPatch: true }, options);
+  const test = async (context: StepContext): Promise<Block | null> => {
+    const fitted = change.whyRun === null ? context : await withSameNodes(withOneRedis(context));
+    return runSteps({ ...context, ...fitted });
+  };
+  const block = await test({ ...given, runs }).finally(runs.close);
+  if (block || runs.leftovers.length === 0) return block;
+  state.judged('error');
+  return blockAfter('error', runs.leftovers.join('; '));
 }
 
 /** No comparison can show that a rendering follows a file, so each changed file is named. */

@@ -1,15 +1,12 @@
 /** What the stages of the check share. */
 
-import type { Ran } from '../fix/upgrade-runs.ts';
-import type { FreshInstallEvent } from '../model/event/settings.ts';
-import type { RunEvent } from '../model/event.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
-import type { Installed } from '../run/run-options.ts';
-import type { NewImages } from '../source/upgrade/new-images.ts';
+import type { Runs } from '../trials/runs.ts';
+import type { Trial } from '../trials/trial.ts';
 import type { Change, ComparedChange } from './change.ts';
 import type { ChangeRun, Note, UnblockingAdvice } from './result.ts';
 
@@ -28,37 +25,8 @@ export interface ChangeRequest {
   readonly permit?: (plan: Plan) => Plan;
   /** Only for the Action: the lines of each input that shapes the plan. */
   readonly workflowInputs?: Readonly<Record<string, readonly string[]>>;
-}
-
-/** `control` tests the base alone, and `routes` only installs one side. */
-export type RunKind = ChangeRun['stage'] | 'control' | 'routes';
-
-export interface Launched extends Ran {
-  events(): readonly RunEvent[];
-  /** Why the caller blocks the change although the run may have passed. */
-  readonly objection?: string;
-}
-
-/** Makes the check's runs. */
-export interface Runner {
-  /**
-   * @param fresh the run with whose servers the upgraded ones are compared
-   * @param newImages for a fresh install: the images that the base lacks
-   */
-  run(
-    plan: Plan,
-    kind: RunKind,
-    fresh?: Launched,
-    newImages?: NewImages,
-    onFirstFault?: (installed: Installed) => void,
-  ): Promise<Launched>;
-  /** Makes an upgrade in a process of its own, while another run goes on. */
-  readonly runBeside?: (
-    plan: Plan,
-    fresh: FreshInstallEvent,
-    stop: AbortSignal,
-  ) => Promise<Launched>;
-  say(text: string): void;
+  /** Why the caller blocks the change although its fresh install may have passed. */
+  readonly objectTo?: (fresh: Trial) => string | null;
 }
 
 /** Why a stage ends the check with a failure. */
@@ -71,6 +39,7 @@ export interface Block {
 export class ChangeState {
   verdict: Verdict = 'pass';
   upgradeVerdict: Verdict | 'skipped' = 'skipped';
+  fresh?: Trial;
   routes?: Finding;
   /** What a run of the base failed, if the fresh install shares any of it. */
   oldFailures: readonly Finding[] = [];
@@ -111,32 +80,5 @@ export interface ChangeContext extends ChangeRequest {
 
 export interface RunningContext<C extends Change = ComparedChange> extends ChangeContext {
   readonly change: C;
-  readonly runner: Runner;
-}
-
-/** Says how many runs are expected, and numbers each. A failure may add runs, or save some. */
-export function counting(runner: Runner, expected: number): Runner {
-  const { runBeside } = runner;
-  let count = 0;
-  const announce = (): void => {
-    count++;
-    runner.say(
-      count > expected
-        ? `run ${count}, beyond the ${expected} expected`
-        : `run ${count} of ${expected} expected`,
-    );
-  };
-  return {
-    say: (text) => runner.say(text),
-    run(...order) {
-      announce();
-      return runner.run(...order);
-    },
-    ...(runBeside && {
-      runBeside(...order) {
-        announce();
-        return runBeside(...order);
-      },
-    }),
-  };
+  readonly runs: Runs;
 }

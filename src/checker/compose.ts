@@ -1,3 +1,4 @@
+import type { Report } from '../model/report.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 
@@ -10,6 +11,15 @@ export function compose(findings: readonly Finding[]): Verdict {
   if (deciding.some(({ verdict }) => verdict === 'fail')) return 'fail';
   if (deciding.length === 0) return 'inconclusive';
   return deciding.some(({ verdict }) => verdict === 'inconclusive') ? 'inconclusive' : 'pass';
+}
+
+/** The verdict of a run if these of its findings had passed. */
+export function verdictWithout(report: Report, findings: readonly Finding[]): Verdict {
+  if (report.verdict === 'error' || findings.length === 0) return report.verdict;
+  const verdict = compose(
+    report.checks.map((one) => (findings.includes(one) ? { ...one, verdict: 'pass' } : one)),
+  );
+  return verdict === 'pass' && report.leftovers ? 'error' : verdict;
 }
 
 /** The reasons for the verdict, one line each, the decisive ones first. */

@@ -1,5 +1,5 @@
 import { checkTraits } from '../model/verdict/checks.ts';
-import type { Finding } from '../model/verdict/finding.ts';
+import { type Finding, isFailure } from '../model/verdict/finding.ts';
 import type { IndexedFault } from './run-index.ts';
 import type { Recovery } from './structure/convergence.ts';
 
@@ -18,8 +18,8 @@ export function withEarlierDamage(
   const placeOf = (faultId: string | undefined) =>
     faults.findIndex(({ fault }) => fault.id === faultId);
   return findings.map((finding) => {
-    const { id, verdict, faultId, expectedRed, contradiction } = finding;
-    if (verdict !== 'fail' || expectedRed || contradiction === 'sure') return finding;
+    const { id, faultId, contradiction } = finding;
+    if (!isFailure(finding) || contradiction === 'sure') return finding;
     const place = faultId === undefined ? faults.length : placeOf(faultId);
     const lastRecovered = faults
       .slice(0, place)

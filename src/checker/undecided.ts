@@ -3,7 +3,7 @@ import { traitsOf } from '../fault/catalogue.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { FaultTarget } from '../model/fault.ts';
 import { firstAttemptOf, numberOf } from '../model/fault-step.ts';
-import type { CheckId, Finding } from '../model/verdict/finding.ts';
+import { type CheckId, type Finding, isFailure } from '../model/verdict/finding.ts';
 import { topologyOf } from '../topology/catalogue.ts';
 import { finalStates } from './applications/judge-applications.ts';
 import { isOk, triesOf } from './applications/probes/tries.ts';
@@ -54,10 +54,6 @@ export function undecidedFaults(evidence: Evidence): readonly UndecidedFault[] {
 /** Whether a fault of a run that is still under load has failed a check. */
 export function hasFailedFault(evidence: Evidence): boolean {
   return judgedSoFar(evidence).findings.some((one) => one.faultId !== undefined && isFailure(one));
-}
-
-function isFailure({ verdict, expectedRed }: Finding): boolean {
-  return verdict === 'fail' && !expectedRed;
 }
 
 function judgedSoFar(evidence: Evidence): {

@@ -2,13 +2,15 @@ import { checkAgainstRef } from '../change/against-ref.ts';
 import { judgeEdits } from '../change/cure/judge-edits.ts';
 import { cureLines } from '../change/cure/text.ts';
 import { changeLines, shownVerdict } from '../change/result-text.ts';
-import { runnerWith } from '../change/runner.ts';
 import { writeSarif } from '../lint/sarif.ts';
 import { allowingPrograms } from '../model/release-file.ts';
 import { printableJson } from '../model/text/printable.ts';
 import { exitCodes } from '../model/verdict/verdict.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import { stateDir } from '../platform/state-dir.ts';
+import { launch } from '../run/launch.ts';
+import type { RunHead } from '../trials/trial.ts';
+import { verifyingFix } from '../trials/verify-fix.ts';
 import { printLines } from './print-summary.ts';
 import { progressOf, type RunOutput } from './run-command.ts';
 
@@ -27,28 +29,12 @@ export async function changeCommand(
   invocation: ChangeInvocation,
   signal: AbortSignal,
 ): Promise<number> {
-  const {
-    command,
-    planPath,
-    flags: source,
-    failOn,
-    verifyFix = false,
-    sarif,
-    jobs = null,
-  } = invocation;
+  const { command, planPath, flags: source, failOn, verifyFix, sarif, jobs = null } = invocation;
   const progress = command === 'run' ? progressOf(invocation) : null;
-  const runner =
-    progress &&
-    runnerWith({
-      stateDir: stateDir(),
-      progress,
-      signal,
-      verifyFix,
-      invocation: { planPath, flags: source.values, judge: ['run', base] },
-    });
+  const launchOf = ({ isMain }: RunHead) => (verifyFix && isMain ? verifyingFix(launch) : launch);
   const result = await checkAgainstRef(
-    { base, planPath, source, failOn, jobs, ...(runner && { permit: allowingPrograms }) },
-    runner,
+    { base, planPath, source, failOn, jobs, ...(progress && { permit: allowingPrograms }) },
+    progress && { stateDir: stateDir(), progress, signal, launchOf },
     signal,
   ).finally(() => progress?.end());
   if (sarif && result.lint) await writeSarif(sarif, result.lint);

@@ -12,6 +12,7 @@ import { stateDir } from '../platform/state-dir.ts';
 import { interruptedLines } from '../report/result-text.ts';
 import { launch, newRunId } from '../run/launch.ts';
 import type { Progress } from '../run/watch/progress.ts';
+import { verifyingFix } from '../trials/verify-fix.ts';
 import { errorJson } from './error-json.ts';
 import { printLines, printSummary } from './print-summary.ts';
 import { openProgress } from './progress.ts';
@@ -37,12 +38,11 @@ export async function runCommand(
   signal: AbortSignal,
 ): Promise<number> {
   const progress = progressOf(output);
-  const result = await launch(plan, {
+  const result = await (output.verifyFix ? verifyingFix(launch) : launch)(plan, {
     runId: newRunId(),
     stateDir: stateDir(),
     progress,
     signal,
-    verifyFix: output.verifyFix ?? false,
     lintSettings,
     patchLint,
     invocation: { planPath: output.planPath, flags: output.flags.values },

@@ -5,9 +5,9 @@ import { changedWorkloads } from '../patch/migration/risks.ts';
 import type { LeftProposal, MadeChange } from '../patch/ports.ts';
 import { untestedOverlaysOf } from '../patch/written-fix.ts';
 import type { Proposal } from '../remedy/remedy.ts';
+import { failuresOf, type Objection, type Review, type Trial } from '../trials/trial.ts';
 import type { FixChange } from './result.ts';
 import { confirmSetting, settingGoals } from './settings.ts';
-import { failuresOf, type Objection, type Review, type Trial } from './trial.ts';
 
 /** Whether the change was made for the cause of this failure. */
 export function addresses({ proposals }: MadeChange, { cause }: Finding): boolean {

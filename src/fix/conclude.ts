@@ -5,9 +5,9 @@ import type { Verdict } from '../model/verdict/verdict.ts';
 import { cureId } from '../patch/build.ts';
 import type { MadeChange } from '../patch/ports.ts';
 import { type Answer, answers } from '../report/answers/answers.ts';
+import { failuresOf, type Review, type Trial } from '../trials/trial.ts';
 import { addresses, type ChangeEvidence, reviewChange } from './changes.ts';
 import type { FixCure, FixPatch, FixResult, FixRun, LeftFinding } from './result.ts';
-import { failuresOf, type Review, type Trial } from './trial.ts';
 
 export interface FixEvidence
   extends ChangeEvidence,

@@ -9,14 +9,14 @@ import type { Draft } from '../patch/ports.ts';
 import { redactError } from '../redact/redact.ts';
 import { usingReportFolder } from '../stored/folder-claim.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
+import type { CommandContext } from '../trials/runs.ts';
+import { reviewWithObjection } from '../trials/trial.ts';
 import { conclude } from './conclude.ts';
 import { type FixInput, type FixRequest, readInput } from './input.ts';
 import { Patching } from './patching.ts';
 import { disposableQuestions, newClaimQuestions } from './questions.ts';
 import type { FixResult } from './result.ts';
 import { restartNotes, reviewComparisons, strategyNotes } from './rollout-notes.ts';
-import type { FixContext } from './runs.ts';
-import { reviewWithObjection } from './trial.ts';
 import { generatedNotes, whyBaseStays, writeChanges } from './user-files.ts';
 import type { Verification } from './verify.ts';
 
@@ -26,7 +26,7 @@ const [patchFile, cureFile] = ['fix.patch', 'cure.patch'];
  * Patches a private copy of the plan's files, verifies it, and writes the report folder.
  * @throws UsageError for input that `lint` or `run` would refuse, and for a plan without files
  */
-export function fix(request: FixRequest, context: FixContext): Promise<FixResult> {
+export function fix(request: FixRequest, context: CommandContext): Promise<FixResult> {
   const work = async (): Promise<FixResult> => {
     const input = await readInput(request, context.signal);
     const draft = await openDraft(input.plan, input.source.where, context.signal);
@@ -48,7 +48,7 @@ async function fixDraft(
   { lintOnly, write }: FixRequest,
   input: FixInput,
   draft: Draft,
-  context: FixContext,
+  context: CommandContext,
 ): Promise<FixResult> {
   const { reportDir } = input.plan;
   const folder = lintOnly

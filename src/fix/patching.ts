@@ -15,8 +15,8 @@ import { type Redact, redactor } from '../redact/redact.ts';
 import { secretsOf } from '../redact/secrets.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import type { Source } from '../source/source.ts';
+import { type Review, reviewWithObjection } from '../trials/trial.ts';
 import type { FixInput } from './input.ts';
-import { type Review, reviewWithObjection } from './trial.ts';
 import { changedMeanwhile } from './user-files.ts';
 
 /** What a run asks of the patch. */

@@ -2,8 +2,8 @@
 import { changedWorkloads } from '../patch/migration/risks.ts';
 import { likelyLines } from '../source/server/likely.ts';
 import { hasDataVolume } from '../source/server/persistence.ts';
+import type { Trial } from '../trials/trial.ts';
 import type { Patching } from './patching.ts';
-import type { Trial } from './trial.ts';
 
 /**
  * A server that nobody set up to keep its data may be a cache, whose cure is a line of the plan.

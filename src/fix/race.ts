@@ -3,7 +3,7 @@ import { crashStep, stepsOf } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import { returnTimes } from '../model/schema/names.ts';
 import { capabilitiesOf } from '../provider/capabilities.ts';
-import { failuresOf, type Review, type RunPlan, requirePass, type Trial } from './trial.ts';
+import { failuresOf, type Review, type RunPlan, requirePass, type Trial } from '../trials/trial.ts';
 
 export interface RaceReview extends Review {
   /** The run that did not pass. */

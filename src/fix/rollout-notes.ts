@@ -8,7 +8,7 @@ import { type Comparison, changedWorkloads, hazardOfRule } from '../patch/migrat
 import type { MadeChange } from '../patch/ports.ts';
 import { beforeRecreate } from '../remedy/workload.ts';
 import { nameOf, rolloutBetween } from '../source/upgrade/rollout.ts';
-import { harm, type Review } from './trial.ts';
+import { harm, type Review } from '../trials/trial.ts';
 
 /** The findings of lint's comparison that no migration answers. */
 export function reviewComparisons(comparisons: readonly Comparison[]): Review {

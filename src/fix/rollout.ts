@@ -1,6 +1,6 @@
 /** Gives the runs of `runUpgrade` their names in `fix`, and turns its decision into a review. */
 import type { FreshInstallEvent } from '../model/event/settings.ts';
-import { restartFault, upgradeFault } from '../model/fault.ts';
+import { restartFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
 import { endsWithPod } from '../patch/migration/risks.ts';
 import { planOf } from '../run/suite/choice.ts';
@@ -8,21 +8,20 @@ import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 import {
   afterFailover,
   canFailOver,
-  staysBrokenAfterFailover,
+  startsAfterFailover,
   withoutFailover,
-} from './failover-first.ts';
+} from '../trials/failover-first.ts';
 import {
   failuresOf,
   harm,
   hasStarted,
   type Review,
-  type RunHead,
   type RunPlan,
   requirePass,
   reviewWithObjection,
   type Trial,
-} from './trial.ts';
-import { defectInRestart, runUpgrade, type UpgradeRunner } from './upgrade-runs.ts';
+} from '../trials/trial.ts';
+import { defectInRestart, runControl, runUpgrade } from '../trials/upgrade-runs.ts';
 
 export interface Rollout {
   readonly upgrade: PlannedUpgrade;
@@ -37,76 +36,48 @@ export interface Rollout {
 
 export type RolloutReview = Review & { readonly restartAfter?: Trial };
 
-/** @param freshInstall is all that the upgrade needs of the run of the patched files */
-export function upgradeHead(freshInstall: FreshInstallEvent): RunHead {
-  return { name: upgradeFault, purpose: 'from your files to the patched ones', freshInstall };
-}
+const names = {
+  control: 'restart-before',
+  freshBase: 'upgrade-fresh',
+  withoutRestart: 'upgrade-without-restart',
+};
 
-const restartBefore = { name: 'restart-before', purpose: 'whether the old files fail any rollout' };
+/** An error in a run must not cost the patch, so the report's verdict alone speaks for it. */
+function byReport(run: RunPlan): RunPlan {
+  return async (head, plan) => ({ ...(await run(head, plan)), failure: null });
+}
 
 const notAfterFailover =
   'the upgrade started from a fresh install, because your files do not recover from a failover. Check that production is healthy before you roll out';
 
-/** @param before the run of the user's own files */
-export function startsAfterFailover(before: Trial): boolean {
-  return canFailOver(before) && !staysBrokenAfterFailover(before);
-}
-
 /** @returns null if a failure has extended the patch, which then needs another round */
 export async function reviewRollout(rollout: Rollout, run: RunPlan): Promise<Review | null> {
-  const { upgrade, before, last } = rollout;
-  const head = upgradeHead(rollout.freshInstall);
-  let latest = last;
-  let control: Trial | undefined;
-  const runner: UpgradeRunner = {
-    fresh: last.report,
-    isAccepted: () => false,
-    setAside: async (reportDir) => reportDir,
-    async run(plan, _, isUpgrade) {
-      if (!isUpgrade) {
-        control ??= await run(restartBefore, plan);
-        return { ...control, failure: null };
-      }
-      const again = plan.faults.skipsOwnRestart ? 'upgrade-without-restart' : 'upgrade-fresh';
-      latest = await run(latest === last ? head : { ...head, name: again }, plan);
-      return { ...latest, failure: null };
-    },
-  };
-  const failsOver = startsAfterFailover(before);
-  const ran = await runUpgrade({ ...upgrade, canFailOver: failsOver }, runner);
-  const decided = { ...latest, report: ran.report };
+  const { upgrade, before, freshInstall } = rollout;
+  const decided = await runUpgrade(upgrade, { run: byReport(run), names, before, freshInstall });
   if (hasStarted(decided) && (await rollout.extendPatch(decided))) return null;
   const notes = [
-    ...(canFailOver(before) && !failsOver ? [notAfterFailover] : []),
-    ...ran.warnings.map((text) => `with your files as the upgrade's base, ${text}`),
+    ...(canFailOver(before) && !startsAfterFailover(upgrade, rollout) ? [notAfterFailover] : []),
+    ...decided.warnings.map((text) => `with your files as the upgrade's base, ${text}`),
   ];
   const review =
-    reviewUpgrade(decided) ?? (await reviewFailedRollout(decided, { ...rollout, control }, run));
+    reviewUpgrade(decided) ?? (await reviewFailedRollout(decided, rollout, run, decided.control));
   return { ...review, notes };
 }
 
 /**
  * The old pods are to blame if a plain restart of the old files fails as the rollout did, and one of
  * the new files passes. The review then has a risk, for which a migration helps, and no objection.
- * @param sides `control` is that restart of the old files, if it has been made
+ * @param made that restart of the old files, if it has been made
  */
 export async function reviewFailedRollout(
   failed: Trial,
-  sides: Omit<Rollout, 'last' | 'freshInstall' | 'extendPatch'> & {
-    readonly control: Trial | undefined;
-  },
+  sides: Omit<Rollout, 'last' | 'freshInstall' | 'extendPatch'>,
   run: RunPlan,
+  made?: Trial | null,
 ): Promise<RolloutReview> {
-  let { control } = sides;
   const { objections = [] } = requirePass(failed);
-  const defect = await defectInRestart({ ...failed, failure: null }, sides.upgrade.restart, {
-    isAccepted: () => false,
-    async run(plan) {
-      control ??= await run(restartBefore, plan);
-      return { ...control, failure: null };
-    },
-  });
-  if (defect === null) {
+  const control = made ?? (await runControl(names.control, sides.upgrade.restart, byReport(run)));
+  if (!control || defectInRestart(failed, control, {}) === null) {
     const isHarm = control && withoutFailover(control).report.verdict === 'pass';
     const reason = 'your files survive a restart, but not the rollout of the patch';
     return { objections: [...(isHarm ? [harm(reason)] : []), ...objections] };
@@ -115,7 +86,7 @@ export async function reviewFailedRollout(
   const plain = planOf(sides.patched, restart, { failovers: 1 });
   const restartAfter = await run(
     { name: 'restart-after', purpose: 'whether the patched files survive a rollout' },
-    startsAfterFailover(sides.before) ? afterFailover(plain) : plain,
+    startsAfterFailover(sides.upgrade, sides) ? afterFailover(plain) : plain,
   );
   const { objections: ofRestart } = requirePass(restartAfter);
   if (ofRestart) return { objections: [...objections, ...ofRestart], restartAfter };

@@ -7,11 +7,7 @@ import { lossRuleIds } from '../model/setting-rules.ts';
 import { runProposals } from '../patch/run-proposals.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import { factsOfServers } from '../source/server-facts.ts';
-import { addresses } from './changes.ts';
-import type { Patching, RunFindings } from './patching.ts';
-import { reviewRace } from './race.ts';
-import type { Rollout } from './rollout.ts';
-import { withSameFaults } from './same-faults.ts';
+import { withSameFaults } from '../trials/same-faults.ts';
 import {
   failuresOf,
   harm,
@@ -20,7 +16,11 @@ import {
   requirePass,
   reviewWithObjection,
   type Trial,
-} from './trial.ts';
+} from '../trials/trial.ts';
+import { addresses } from './changes.ts';
+import type { Patching, RunFindings } from './patching.ts';
+import { reviewRace } from './race.ts';
+import type { Rollout } from './rollout.ts';
 
 const maxRounds = 3;
 

@@ -8,8 +8,8 @@ import type { MadeChange } from '../patch/ports.ts';
 import { type SettingGoal, variableMark } from '../remedy/goal.ts';
 import { plural } from '../report/text/plural.ts';
 import { endsProtection } from '../source/safeguards.ts';
+import { harm, type Objection, type Review } from '../trials/trial.ts';
 import type { ChangedSetting } from './result.ts';
-import { harm, type Objection, type Review } from './trial.ts';
 
 export function settingGoals({ correction }: MadeChange): readonly SettingGoal[] {
   return correction.goals?.filter((goal) => goal.kind === 'setting') ?? [];

@@ -6,14 +6,26 @@ import { type PlannedUpgrade, upgradeFromBase } from '../run/upgrade-from-base.t
 import { upgradeRefusal } from '../source/upgrade/render-upgrade.ts';
 import { baseRun } from '../stored/failed-run.ts';
 import { readEvents } from '../stored/stored-evidence.ts';
-import { afterFailover } from './failover-first.ts';
+import {
+  type CommandContext,
+  hasRoomForTwo,
+  openRuns,
+  takenOverText,
+  takeOver,
+} from '../trials/runs.ts';
+import {
+  hasStarted,
+  type Review,
+  type RunPlan,
+  reviewWithObjection,
+  type Trial,
+} from '../trials/trial.ts';
+import { earlyUpgrade } from '../trials/upgrade-runs.ts';
 import type { FixInput } from './input.ts';
 import type { Patching } from './patching.ts';
-import { reviewRollout, startsAfterFailover, upgradeHead } from './rollout.ts';
+import { reviewRollout } from './rollout.ts';
 import { type PassedRound, type Plans, type Rounds, runRounds } from './rounds.ts';
-import { type FixContext, type NextRun, openRuns, takenOverText, takeOver } from './runs.ts';
 import { reviewOtherSettings } from './settings.ts';
-import { hasStarted, type Review, type RunPlan, reviewWithObjection, type Trial } from './trial.ts';
 
 export interface Verification extends Rounds {
   /** The last round passed, and answers the earlier ones. */
@@ -24,7 +36,7 @@ export interface Verification extends Rounds {
 export async function patchAndVerify(
   input: FixInput,
   patching: Patching,
-  context: FixContext,
+  context: CommandContext,
 ): Promise<Verification> {
   const refusal = await upgradeRefusal(input.source.read, context.signal);
   if (refusal !== null) {
@@ -40,19 +52,17 @@ export async function patchAndVerify(
   if (taken) context.progress.say(`fix: ${takenOverText(taken)}`);
   const { seed } = taken?.report.run ?? input.plan;
   const plans = { original: { ...input.plan, seed }, patched: { ...patching.draft.plan, seed } };
-  const { run, runAhead, trials, notes, close } = await openRuns(input.plan, context, taken);
+  const hasRoom = await hasRoomForTwo(input.plan, context.signal);
+  const series = { folder: input.plan.reportDir, expected: 3, writesPatch: false, taken };
+  const { run, runAhead, trials, notes, leftovers, close } = openRuns(series, context);
   const needsMigration = (): boolean =>
     patching.migration({ observed: [], isRolloutTested: true }) !== null;
   // Any round may be the last, so its upgrade begins as soon as its fresh install stands.
-  const upgradeOfRound: NextRun = async ({ freshInstall: installed, foundLogin }) => {
+  const runRound: RunPlan = async (head, plan) => {
     const [before] = trials;
-    if (!before || !hasStarted(before) || needsMigration()) return null;
-    const setup = { ...plans.patched.setup, ...(foundLogin && { foundLogin }) };
-    const patched = { ...plans.patched, setup };
-    const upgrade = await planUpgrade(input, { ...plans, patched }, context.signal);
-    if (typeof upgrade === 'string') return null;
-    const plan = startsAfterFailover(before) ? afterFailover(upgrade.plan) : upgrade.plan;
-    return { head: upgradeHead(installed), plan };
+    const isEarly = hasRoom && before && hasStarted(before) && !needsMigration();
+    const upgrade = isEarly && (await upgradeToDraft(input, plans, context.signal));
+    return runAhead(head, plan, upgrade ? earlyUpgrade(upgrade, before) : null);
   };
   const rollOut = async (round: PassedRound): Promise<Review | null> => {
     if (needsMigration()) return {};
@@ -62,27 +72,18 @@ export async function patchAndVerify(
     };
   };
   const reviews: Review[] = taken ? [{ notes: [takenOverText(taken)] }] : [];
-  let rounds: Rounds;
-  let hasPassed: boolean;
-  try {
-    const runRound: RunPlan = (head, plan) => runAhead(head, plan, upgradeOfRound);
-    rounds = await runRounds(plans, patching, run, runRound, rollOut);
-    hasPassed = rounds.reviews.every(({ objections = [] }) => objections.length === 0);
-    const {
-      earlier: [before],
-      last,
-    } = rounds;
-    if (before && last)
-      reviews.push(reviewOtherSettings(patching.changes, before.servers, last.servers));
-    if (rounds.rollout) reviews.push(rounds.rollout);
-  } finally {
-    for (const error of await close()) reviews.push(reviewWithObjection('error', error));
-  }
+  const rounds = await runRounds(plans, patching, run, runRound, rollOut).finally(close);
+  const hasPassed = rounds.reviews.every(({ objections = [] }) => objections.length === 0);
+  const [before] = rounds.earlier;
+  if (before && rounds.last)
+    reviews.push(reviewOtherSettings(patching.changes, before.servers, rounds.last.servers));
+  if (rounds.rollout) reviews.push(rounds.rollout);
+  for (const text of leftovers) reviews.push(reviewWithObjection('error', text));
   return { ...rounds, hasPassed, trials, reviews: [...rounds.reviews, ...reviews, { notes }] };
 }
 
 /** @returns why the upgrade is refused, instead */
-function planUpgrade(
+function upgradeToDraft(
   { settings }: FixInput,
   { original, patched }: Plans,
   signal: AbortSignal,
@@ -103,7 +104,7 @@ async function tryRollout(
   const freshRun = round.last.reportDir;
   const untested = (why: string): Review =>
     reviewWithObjection('pass', `the upgrade cannot be tested: ${why}`);
-  const upgrade = await planUpgrade(
+  const upgrade = await upgradeToDraft(
     input,
     { original, patched: { ...patched, reportDir: freshRun } },
     signal,

@@ -4,7 +4,7 @@ import { canonicalJson } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { isInFiles, isShipped, type Plan } from '../model/plan.ts';
 import type { ReportedSettings } from '../model/setting-rules.ts';
-import type { Finding } from '../model/verdict/finding.ts';
+import { type Finding, isFailure } from '../model/verdict/finding.ts';
 import type { PatchReport } from '../model/verdict/fix.ts';
 import type { Redact } from '../redact/redact.ts';
 import type { Proposal } from '../remedy/remedy.ts';
@@ -71,9 +71,7 @@ export async function patchFor(
   // After steps or an upgrade, the servers that failed are not those of the files.
   if (plan.setup.steps || setup.upgrade || setup.existing || isShipped(plan.setup)) return null;
   if (!isInFiles(plan.setup)) return null;
-  const checks = run.checks.filter(
-    ({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed,
-  );
+  const checks = run.checks.filter(isFailure);
   if (checks.length === 0) return null;
   const mayHaveCure =
     checks.some(({ cause, fix }) => cause && (fix?.remedy || cause.id in rulesBehind)) ||

@@ -1,5 +1,5 @@
 import type { ServerFacts } from '../model/server-facts.ts';
-import type { Finding } from '../model/verdict/finding.ts';
+import { type Finding, isFailure } from '../model/verdict/finding.ts';
 import type { Fix } from '../model/verdict/fix.ts';
 import type { Warning } from '../model/verdict/warning.ts';
 import { remedies } from '../remedy/catalogue.ts';
@@ -36,11 +36,13 @@ export function runProposals(
       });
     });
   };
-  const ofCauses = checks.flatMap(({ verdict, expectedRed, cause, explanation, observed, fix }) =>
-    verdict === 'fail' && !expectedRed && cause
-      ? proposalsOf({ source: 'cause', id: cause.id, reason: explanation ?? observed }, fix)
-      : [],
-  );
+  const ofCauses = checks
+    .filter(isFailure)
+    .flatMap(({ cause, explanation, observed, fix }) =>
+      cause
+        ? proposalsOf({ source: 'cause', id: cause.id, reason: explanation ?? observed }, fix)
+        : [],
+    );
   const ofWarnings = warnings.flatMap(({ id, message, fix }) =>
     proposalsOf({ source: 'warning', id, reason: message }, fix),
   );

@@ -2,6 +2,7 @@ import { clientLabel } from '../model/client/label.ts';
 import { historyFile } from '../model/operation.ts';
 import { type ClientResult, type Report, standInsOf } from '../model/report.ts';
 import { shellWord } from '../model/text/shell-word.ts';
+import { isFailure } from '../model/verdict/finding.ts';
 import { answerText, keyAnswers } from './answers/answers.ts';
 import { headline } from './answers/headline.ts';
 import { briefFile, hasBrief } from './brief.ts';
@@ -106,7 +107,7 @@ function routeLines({ verdict, routes = [] }: Report): readonly Line[] {
  * failures are named, beside why it ended and what it left behind.
  */
 export function interruptedLines(report: Report, reportDir: string): readonly Line[] {
-  const failed = report.checks.filter((one) => one.verdict === 'fail' && !one.expectedRed);
+  const failed = report.checks.filter(isFailure);
   const ids = [...new Set(failed.map(({ id }) => id))].join(', ');
   return [
     '',

@@ -1,7 +1,6 @@
 import { randomInt } from 'node:crypto';
 import type { Plan } from '../model/plan.ts';
 import { providerTraits } from '../model/provider-traits.ts';
-import { type RunPatched, requireVerifiable } from '../patch/verify.ts';
 import { systemClock } from '../platform/clock.ts';
 import { keepYoungGenerationSmall } from '../platform/memory.ts';
 import type { Where } from '../source/source.ts';
@@ -13,7 +12,6 @@ import type { RunOptions, RunResult } from './run-options.ts';
 import { refuseMissingDisks } from './setup/disks.ts';
 import { openProvider } from './setup/open-provider.ts';
 import { journalDir } from './undo/journal.ts';
-import type { Progress } from './watch/progress.ts';
 
 /** `r` and eight characters. It is a valid DNS label, so it fits into names and label values. */
 export function newRunId(): string {
@@ -23,37 +21,19 @@ export function newRunId(): string {
 }
 
 interface LaunchOptions
-  extends Pick<
-    RunOptions,
-    | 'lintSettings'
-    | 'patchLint'
-    | 'invocation'
-    | 'freshInstall'
-    | 'onFirstFault'
-    | 'onEnd'
-    | 'triesRoutes'
-    | 'newImages'
-  > {
-  readonly runId: string;
+  extends Omit<RunOptions, 'plan' | 'journalDir' | 'clock' | 'where' | 'openProvider'> {
   /** Holds the journal and the kubeconfigs of created clusters; it must outlive the run. */
   readonly stateDir: string;
-  readonly progress: Progress;
-  readonly signal: AbortSignal;
-  /** The report to compare this run with; left out: the last one in the same folder. */
-  readonly baseline?: string | null;
   /** The process belongs to a caller of the API. */
   readonly keepsV8Flags?: boolean;
   /** Opens the provider in another way, such as on a cluster that several runs share. */
   readonly openProvider?: typeof openProvider;
-  /** Runs again on a patched copy, if the run fails and has a patch. */
-  readonly verifyFix?: boolean;
-  /** Told the id of that second run before it creates anything. */
-  readonly onSecondRun?: (runId: string) => void;
   /** Stands in for the manifests' files. */
   readonly read?: Where['read'];
 }
 
 type LaunchResult = RunResult & Pick<FailedRun, 'reported'>;
+export type Launch = typeof launch;
 
 /**
  * The entry of every run: gives `runPlan` this machine's clock, journal and provider.
@@ -61,13 +41,7 @@ type LaunchResult = RunResult & Pick<FailedRun, 'reported'>;
  */
 export async function launch(plan: Plan, options: LaunchOptions): Promise<LaunchResult> {
   const { runId, stateDir, progress, signal, openProvider: open = openProvider } = options;
-  const { verifyFix = false, read, lintSettings } = options;
-  if (verifyFix) requireVerifiable(plan);
-  const runPatched: RunPatched = (next, patched) => {
-    const second = { runId: newRunId(), verifyFix: false, baseline: null, read: patched };
-    options.onSecondRun?.(second.runId);
-    return launch(next, { ...options, ...second });
-  };
+  const { read, lintSettings } = options;
   if (!options.keepsV8Flags) keepYoungGenerationSmall();
   progress.say(`run ${runId}, seed ${plan.seed}`);
   let inputs: string | null | undefined;
@@ -76,32 +50,21 @@ export async function launch(plan: Plan, options: LaunchOptions): Promise<Launch
     if (inputs === undefined) inputs = inputsOf(plan, source, runId);
   };
   const result = await runPlan({
+    ...options,
     plan,
-    runId,
     journalDir: journalDir(stateDir),
     clock: systemClock,
-    progress,
-    signal,
-    baseline: options.baseline ?? null,
     lintSettings:
       lintSettings &&
       ((objects, reports) => {
         reported = reports;
         return lintSettings(objects, reports);
       }),
-    patchLint: options.patchLint,
-    invocation: options.invocation,
-    freshInstall: options.freshInstall,
-    triesRoutes: options.triesRoutes,
-    newImages: options.newImages,
-    onFirstFault: options.onFirstFault,
-    onEnd: options.onEnd,
     where: {
       ...(await whereOf(plan, runId, signal, { runs: true })),
       ...(read && { read }),
       onRendered,
     },
-    ...(verifyFix && { runPatched }),
     // The provider is chosen only now, so that mistakes in the plan or the manifests are reported
     // first.
     openProvider: async (context) => {

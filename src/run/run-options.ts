@@ -1,8 +1,8 @@
 import type { FreshInstallEvent } from '../model/event/settings.ts';
 import type { Plan, ProviderName, SetupPlan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
-import type { PatchLint } from '../patch/patch.ts';
-import type { RunPatched } from '../patch/verify.ts';
+import type { Verification } from '../model/verdict/fix.ts';
+import type { Patch, PatchLint } from '../patch/patch.ts';
 import type { PlanValues } from '../plan/plan-values.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Provider, ProviderOptions } from '../provider/provider.ts';
@@ -29,7 +29,7 @@ export interface RunOptions {
    */
   readonly baseline?: string | null;
   /** Given when a patch is to be verified by a second run. */
-  readonly runPatched?: RunPatched;
+  readonly verifyPatch?: (patch: Patch, failed: Report) => Promise<Verification>;
   /** For an upgrade: another run's observations of a fresh install of the new set-up, for comparison. */
   readonly freshInstall?: FreshInstallEvent | undefined;
   /** For a fresh install of a pull request: the images that its base lacks. */

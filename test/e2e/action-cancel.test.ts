@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openActionStep, runIdIn } from '../support/action-step.ts';
@@ -23,11 +23,11 @@ describe.skipIf(lab.missing !== null)('a step on kind', { tags: 'nightly' }, () 
   });
   afterAll(() => copy?.[Symbol.dispose]());
 
-  const openStep = () =>
+  const openStep = (inputs = {}) =>
     openActionStep({
       main: join(copy.dir, 'dist', 'action.cjs'),
       post: join(copy.dir, 'dist', 'post.cjs'),
-      inputs: { 'node-image': lab.nodeImage },
+      inputs: { 'node-image': lab.nodeImage, ...inputs },
     });
   const until = (what: () => unknown, timeout: number) =>
     expect.poll(what, { timeout, interval: 50 }).toBeTruthy();
@@ -70,4 +70,24 @@ describe.skipIf(lab.missing !== null)('a step on kind', { tags: 'nightly' }, () 
     expect(step.journals()).toEqual([]);
     expect(await step.post()).toMatchObject({ exitCode: 0 });
   });
+
+  test.each(['SIGINT', 'SIGKILL'])(
+    'a required check leaves no cluster after %s',
+    async (signal) => {
+      await using step = openStep({ manifests: 'redis.yaml', base: 'base' });
+      const file = join(import.meta.dirname, '../../examples/guide/swap/redis.yaml');
+      cpSync(file, join(step.dir, 'base/redis.yaml'));
+      const changed = readFileSync(file, 'utf8').replace('--dir', "--hz, '20', --dir");
+      writeFileSync(join(step.dir, 'redis.yaml'), changed);
+      const main = step.startMain();
+      await until(() => /::group::.*deploying/.test(main.output()), 300_000);
+      const journals = step.journals().map((path) => readFileSync(path, 'utf8'));
+      const [cluster] = /rkc-r\w{8}/.exec(journals.join());
+      expect(containersOf(cluster)).not.toEqual([]);
+      main.signal(signal);
+      await main.ended;
+      if (signal === 'SIGKILL') expect(await step.post()).toMatchObject({ exitCode: 0 });
+      expect([containersOf(cluster), step.journals()]).toEqual([[], []]);
+    },
+  );
 });

@@ -16,6 +16,7 @@ const layers: readonly (readonly string[])[] = [
   ['action', 'cli'],
   ['change'],
   ['fix'],
+  ['trials'],
   ['run', 'init', 'lint'],
   ['live'],
   ['patch'],
@@ -24,10 +25,11 @@ const layers: readonly (readonly string[])[] = [
   ['report'],
   ['source'],
   ['generator'],
-  ['fault', 'workload'],
+  ['workload'],
+  ['checker'],
+  ['fault'],
   ['topology/cluster', 'topology/replication', 'topology'],
   ['provider'],
-  ['checker'],
   ['remedy'],
   ['kube', 'plan'],
   ['expectations'],
@@ -100,13 +102,6 @@ test('every folder has a layer', () => {
 
 test('imports only point down the layers', () => {
   const wrong = own.filter(({ from, to }) => {
-    if (
-      pureTopology.test(to) &&
-      rankOf(from) <= layers.findIndex((names) => names.includes('checker'))
-    )
-      return false;
-    // a fault's file holds what it is to the checker and to readers, too (fault.ts, Nature)
-    if (to === 'fault/catalogue.ts' && /^(checker|report)\//.test(from)) return false;
     if (sideways.has(`${dirname(from)} > ${dirname(to)}`)) return false;
     const down = rankOf(to) - rankOf(from);
     return down < 0 || (down === 0 && dirname(from).split('/')[0] !== dirname(to).split('/')[0]);
@@ -410,6 +405,42 @@ test('the pure folders import no side effects', () => {
         ['platform', 'provider', 'kube'].some((folder) => to.startsWith(`${folder}/`))),
   );
   expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
+});
+
+test('of the layers with side effects, the checker reads only traits of faults and pure topology', () => {
+  const wrong = own.filter(
+    ({ from, to }) =>
+      from.startsWith('checker/') &&
+      /^(fault|topology|provider)\//.test(to) &&
+      to !== 'fault/catalogue.ts' &&
+      !pureTopology.test(to),
+  );
+  expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
+});
+
+test('change/ and fix/ make their runs through trials/, and launch makes one run', () => {
+  const wrong = own.filter(
+    ({ from, to }) => /^(change|fix)\//.test(from) && /^run\/(launch|jobs\/(?!capacity))/.test(to),
+  );
+  expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
+  expect(readersOf(/^(change|fix|run)\//, /(?<!function )\blaunch\(/)).toEqual([
+    'run/suite/facts.ts',
+  ]);
+  expect(readersOf(/./, /(?<!function )\brunPlan\(/)).toEqual(['run/launch.ts']);
+});
+
+test('one function says whether a finding failed unexpectedly', () => {
+  expect(readersOf(/./, /=== 'fail' &&\s+!(\w+\.)?expectedRed/)).toEqual([
+    'model/verdict/finding.ts',
+  ]);
+});
+
+test('the architecture page lists the layers in their order', () => {
+  const page = readFileSync(join(root, '../docs/design/README.md'), 'utf8').split('\n## ')[1] ?? '';
+  const listed = [...page.matchAll(/^\| (`\w+\/`[^|]*)/gm)].flatMap(([, cell]) =>
+    cell.match(/\w+/g),
+  );
+  expect(listed).toEqual(layers.flat().filter((name) => /^\w+$/.test(name)));
 });
 
 test('the heavy libraries have one folder that imports them', () => {

@@ -12,8 +12,7 @@ import { inBase } from './base-checkout.ts';
  * @throws UsageError for a base that needs more than the head's plan allows
  */
 export function withBasePlan<Result>(
-  { base, plan, change }: RunningContext,
-  reportDir: string,
+  { base, plan, change }: Omit<RunningContext, 'runs'>,
   run: (plan: Plan) => Promise<Result>,
 ): Promise<Result> {
   const own = change.base.plan;
@@ -23,7 +22,7 @@ export function withBasePlan<Result>(
     kubeconfig: kubeconfig && resolve(kubeconfig),
     ...(podPatch && { podPatch: resolve(podPatch) }),
   };
-  const shared = { seed: plan.seed, reportDir: resolve(reportDir), keep: 'never' } as const;
+  const shared = { seed: plan.seed, keep: 'never' } as const;
   return inBase(base, async () => {
     // The user has agreed to the head's cluster and commands, and not to those of an older plan.
     const hasOwnCommand = own.setup.steps?.some(

@@ -1,11 +1,8 @@
 /** The runs of `fix --base`: the base, a fresh install with the edits, and their rollout. */
 
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { reviewRace } from '../../fix/race.ts';
 import { type RolloutReview, reviewFailedRollout } from '../../fix/rollout.ts';
-import { installedServers, takenOverText, takeOver } from '../../fix/runs.ts';
-import { withSameFaults } from '../../fix/same-faults.ts';
-import { failuresOf, type RunPlan, type Trial } from '../../fix/trial.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
@@ -13,14 +10,16 @@ import { briefFile, hasBrief } from '../../report/brief.ts';
 import { isInterrupted } from '../../run/run.ts';
 import { baseRun } from '../../stored/failed-run.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
+import { openRuns, type RunsOptions, takenOverText, takeOver } from '../../trials/runs.ts';
+import { withSameFaults } from '../../trials/same-faults.ts';
+import { failuresOf, type RunPlan, type Trial, worstOf } from '../../trials/trial.ts';
 import { withBasePlan } from '../base/base-run.ts';
-import type { Launched, Runner, RunningContext } from '../context.ts';
-import { counting } from '../context.ts';
+import type { RunningContext } from '../context.ts';
 import type { Note } from '../result.ts';
 import type { LintedChange } from '../steps/lint-change.ts';
 import { idsOf } from '../steps/reviewed-report.ts';
 import { routesStep } from '../steps/routes-step.ts';
-import { planUpgrade, upgradeStep } from '../steps/upgrade-step.ts';
+import { baseRestart, planUpgrade, upgradeStep } from '../steps/upgrade-step.ts';
 import { compareFailures, faultsPassed, whichFailure } from './failures.ts';
 import { neverStarted, objectionsToRun } from './objections.ts';
 import type { CureFailure, CureObjection, CureResult, CureRun } from './result.ts';
@@ -47,17 +46,34 @@ export function objected({ objections, accepted }: Findings): Outcome | null {
 }
 
 export async function runEdits(
-  uncounted: RunningContext,
+  given: Omit<RunningContext, 'runs'>,
   linted: LintedChange,
   found: Findings,
-  stateDir: string,
+  options: RunsOptions,
 ): Promise<Outcome> {
-  const { before, runner } = await runBase(uncounted, stateDir);
-  const given = { ...uncounted, runner };
-  const { name, report, takenOver } = before;
-  const reused = takenOver && ({ isReused: true, takenOver } as const);
-  found.runs.push({ name, reportDir: before.reportDir, verdict: report.verdict, ...reused });
-  if (takenOver) found.notes.push(takenOverText(before));
+  const { settings, source } = given.change.base;
+  const folder = given.plan.reportDir;
+  const reportDir = resolve(folder, baseRun);
+  const taken = await withBasePlan(given, (own) =>
+    takeOver({ ...own, reportDir }, source, settings.values.seed, options),
+  );
+  if (taken) options.progress.say(takenOverText(taken));
+  const runs = openRuns({ folder, expected: 3, writesPatch: true, taken }, options);
+  const outcome = await judgeByRuns({ ...given, runs }, linted, found).finally(runs.close);
+  if (outcome.verdict !== 'pass' || runs.leftovers.length === 0) return outcome;
+  return against({ verdict: 'error', reason: runs.leftovers.join('; ') });
+}
+
+async function judgeByRuns(
+  given: RunningContext,
+  linted: LintedChange,
+  found: Findings,
+): Promise<Outcome> {
+  const run = listingRuns(given, found);
+  const before = await withBasePlan(given, (own) =>
+    run({ name: baseRun, purpose: 'the base' }, own),
+  );
+  if (before.takenOver) found.notes.push(takenOverText(before));
   if (!neverStarted(before)) found.objections.push(...found.aboutOldData);
   else
     for (const { name, message } of found.aboutOldData)
@@ -75,21 +91,14 @@ export async function runEdits(
 
   const plan = { ...given.plan, seed: before.report.run.seed };
   const context = { ...given, plan };
-  const reportDir = join(plan.reportDir, 'after');
   const faults = enoughFaults(plan, before.report, linted);
   if (faults.failovers !== plan.faults.failovers)
     found.notes.push(
       `the edits met ${faults.failovers} faults, because Sentinels carry one fault's damage into the next`,
     );
-  given.runner.say('testing a fresh install with the edits');
-  const fresh = await given.runner.run(
-    { ...plan, faults, reportDir },
-    'fresh-install',
-    undefined,
-    given.change.newImages,
-  );
-  const after = trialOf('after', reportDir, ended(fresh));
-  found.runs.push({ name: 'after', reportDir, verdict: after.report.verdict });
+  const { newImages } = given.change;
+  const head = { name: 'after', purpose: 'a fresh install with the edits', newImages };
+  const after = await run(head, { ...plan, faults });
   found.failures = compareFailures(before, after);
   found.faults = faultsPassed(after.report);
   if (after.report.verdict === 'fail')
@@ -106,16 +115,10 @@ export async function runEdits(
     if (!before.report.warnings?.some((old) => old.id === id))
       found.warnings.push(`warning ${id}: ${message}`);
   }
-  const { objections: gaps = [] } = await withSameFaults(
-    before,
-    after,
-    plan,
-    controlRuns(context, found),
-  );
-  const gap = gaps.find(({ verdict }) => verdict === 'fail') ?? gaps[0];
+  const gap = worstOf(await withSameFaults(before, after, plan, run));
   const stop = objected(found) ?? (gap && against(gap));
   if (stop) return stop;
-  const race = await reviewRace([before], after, plan, controlRuns(context, found));
+  const race = await reviewRace([before], after, plan, run);
   found.notes.push(...(race.notes ?? []));
   if (race.failed?.report.verdict === 'fail') found.failures = compareFailures(before, race.failed);
   if (race.failed && race.objections?.[0])
@@ -123,36 +126,17 @@ export async function runEdits(
   if (before.report.faults.length === 0)
     return onInstall('the base does not become healthy, so no upgrade from it was tested');
   const { state } = context;
-  const block = await routesStep(context, fresh.events());
+  state.fresh = after;
+  const block = await routesStep(context);
   if (block)
     return against({ verdict: state.verdict, reason: state.routes?.observed ?? block.reason });
-  return rollOut(context, linted, { before, fresh }, found);
-}
-
-/** @returns the base's run, and a runner that counts the runs that are left */
-function runBase(
-  context: RunningContext,
-  stateDir: string,
-): Promise<{ readonly before: Trial; readonly runner: Runner }> {
-  const reportDir = join(context.plan.reportDir, baseRun);
-  return withBasePlan(context, reportDir, async (own) => {
-    const { settings, source } = context.change.base;
-    const taken = await takeOver(own, source, settings.values.seed, {
-      stateDir,
-      signal: context.signal,
-    });
-    const runner = counting(context.runner, taken ? 2 : 3);
-    runner.say(taken ? takenOverText(taken) : 'testing the base');
-    const before =
-      taken ?? trialOf(baseRun, own.reportDir, ended(await runner.run(own, 'control')));
-    return { before: { ...before, reportDir }, runner };
-  });
+  return rollOut(context, linted, { before, fresh: after }, found);
 }
 
 async function rollOut(
   context: RunningContext,
   linted: LintedChange,
-  { before, fresh }: { readonly before: Trial; readonly fresh: Launched },
+  { before, fresh }: { readonly before: Trial; readonly fresh: Trial },
   found: Findings,
 ): Promise<Outcome> {
   const { state } = context;
@@ -172,28 +156,18 @@ async function rollOut(
   // The upgrade would look for the login in the plan's report folder, which has no run here.
   const { foundLogin } = fresh.report.plan.setup;
   const setup = { ...context.plan.setup, ...(foundLogin && { foundLogin }) };
-  let control: Trial | undefined;
-  const runner: Runner = {
-    ...context.runner,
-    async run(plan, kind, ...rest) {
-      const ran = await context.runner.run(plan, kind, ...rest);
-      if (kind === 'control' && !ran.failure) control = trialOf(kind, ran.reportDir, ran.report);
-      return ran;
-    },
-  };
-  const upgrading = { ...context, runner, plan: { ...context.plan, setup } };
+  const upgrading = { ...context, plan: { ...context.plan, setup } };
   const block = await upgradeStep(upgrading, from, fresh, linted);
   const [run] = state.runs;
   if (run) found.runs.push({ name: 'upgrade', reportDir: run.reportDir, verdict: state.verdict });
   if (block && run && state.verdict === 'fail') {
     const upgrade = await planUpgrade(upgrading, from);
-    const failed = trialOf('upgrade', run.reportDir, run.report);
+    const failed = { ...run, name: 'upgrade', failure: null, reported: [], servers: [] };
     if (typeof upgrade === 'string') return afterFailedRollout(failed, {});
-    const sides = { upgrade, patched: context.plan, before, control };
-    return afterFailedRollout(
-      failed,
-      await reviewFailedRollout(failed, sides, controlRuns(context, found)),
-    );
+    const control = context.runs.trials.find((one) => one.name === baseRestart && !one.failure);
+    const sides = { upgrade, patched: context.plan, before };
+    const review = await reviewFailedRollout(failed, sides, listingRuns(context, found), control);
+    return afterFailedRollout(failed, review);
   }
   if (block) {
     const reason = [block.reason, run?.report.reasons[0] ?? []].flat().join(': ');
@@ -235,13 +209,16 @@ function afterFailedRollout(
 const needsMigration =
   'a server that already runs needs a migration (docs/reference/migrations.md)';
 
-function controlRuns({ plan, runner }: RunningContext, { runs }: Findings): RunPlan {
-  return async ({ name, purpose }, own) => {
+/** Adds each run to the result. A run that ended early counts as an error, whatever it had found. */
+function listingRuns({ plan, runs }: RunningContext, found: Findings): RunPlan {
+  return async (head, own) => {
+    const trial = await runs.run(head, own);
+    const { name, report, failure, takenOver } = trial;
+    if (failure instanceof UsageError || isInterrupted(failure)) throw failure;
+    const verdict = failure === null ? report.verdict : 'error';
     const reportDir = join(plan.reportDir, name);
-    runner.say(`testing ${purpose}`);
-    const report = ended(await runner.run({ ...own, reportDir }, 'control'));
-    runs.push({ name, reportDir, verdict: report.verdict });
-    return trialOf(name, reportDir, report);
+    found.runs.push({ name, reportDir, verdict, ...(takenOver && { isReused: true, takenOver }) });
+    return { ...trial, reportDir, report: { ...report, verdict } };
   };
 }
 
@@ -256,16 +233,6 @@ function enoughFaults(
   return faults.failovers === null
     ? faults
     : { ...faults, failovers: Math.max(faults.failovers, failovers) };
-}
-
-/** @throws the run's failure, if that is bad input or an interruption */
-function ended({ report, failure }: Launched): Report {
-  if (failure instanceof UsageError || isInterrupted(failure)) throw failure;
-  return failure === null ? report : { ...report, verdict: 'error' };
-}
-
-function trialOf(name: string, reportDir: string, report: Report): Trial {
-  return { name, reportDir, report, reported: [], servers: installedServers(reportDir) };
 }
 
 function briefOf({

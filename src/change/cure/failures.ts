@@ -1,9 +1,9 @@
 /** What the run with the edits shows beside the base's. */
 
-import { failuresOf, type Trial } from '../../fix/trial.ts';
 import { firstAttemptOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
+import { failuresOf, type Trial } from '../../trials/trial.ts';
 import { isSameFailure } from '../compare/same-failure.ts';
 import type { CureFailure, CureResult } from './result.ts';
 

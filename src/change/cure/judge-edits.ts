@@ -3,7 +3,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { refuseUnverifiable } from '../../fix/input.ts';
-import type { FixContext } from '../../fix/runs.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
 import { emptySource } from '../../plan/plan-source.ts';
@@ -13,12 +12,12 @@ import { planFrom, readPlan } from '../../source/plan-from.ts';
 import { openKeepingFailedRun } from '../../stored/failed-run.ts';
 import { writeOverview } from '../../stored/overview.ts';
 import { checkReportFolder } from '../../stored/report-folder.ts';
-import { withBase } from '../against-ref.ts';
+import type { RunsOptions } from '../../trials/runs.ts';
+import { invocationOf, withBase } from '../against-ref.ts';
 import { inBase } from '../base/base-checkout.ts';
 import { differencesOf } from '../compare/differences.ts';
 import { planFile, readChange, settingsOf } from '../compare/read-change.ts';
-import { type ChangeRequest, ChangeState, type Runner } from '../context.ts';
-import { runnerWith } from '../runner.ts';
+import { type ChangeRequest, ChangeState } from '../context.ts';
 import { lintChange } from '../steps/lint-change.ts';
 import { type Findings, objected, runEdits, storedText } from './cure-runs.ts';
 import { judgingSettings, planObjections, scriptObjections } from './judging-plan.ts';
@@ -32,19 +31,9 @@ export interface EditsRequest extends Pick<ChangeRequest, 'base' | 'planPath' | 
 }
 
 /** @throws UsageError for input that `fix` would refuse, and for a base without this set-up */
-export function judgeEdits(
-  given: EditsRequest,
-  options: FixContext,
-  runner: Runner = runnerWith({
-    ...options,
-    invocation: {
-      planPath: given.planPath,
-      flags: given.source.values,
-      judge: ['fix', given.base],
-    },
-  }),
-): Promise<CureResult> {
+export function judgeEdits(given: EditsRequest, options: RunsOptions): Promise<CureResult> {
   const { signal, stateDir } = options;
+  const running = { ...options, invocation: invocationOf('fix', given) };
   return withBase({ ...given, failOn: 'failure' }, signal, async (request) => {
     const { edited, ofBase } = await planFiles(request, signal);
     const file = judgingSettings(ofBase ?? edited, edited);
@@ -53,7 +42,7 @@ export function judgeEdits(
     const plan = { ...(await planFrom(null, source, 'auto')), keep: 'never' } as const;
     checkReportFolder(plan.reportDir);
     const state = new ChangeState();
-    const context = { ...request, planPath: null, source, plan, state, signal, runner };
+    const context = { ...request, planPath: null, source, plan, state, signal };
     const change = await readChange(context, true, settingsOf(ofBase ?? file, request));
     const { renderings, from } = change;
     const linted = change.base && (await lintChange(context, change, false));
@@ -99,12 +88,12 @@ export function judgeEdits(
       early && ['report.json', 'suite.json'].some((name) => existsSync(join(plan.reportDir, name)));
     const folder = keepsRun ? null : openKeepingFailedRun(stateDir, plan.reportDir);
     folder?.useReserve();
-    const outcome = early ?? (await runEdits({ ...context, change }, linted, found, stateDir));
+    const outcome = early ?? (await runEdits({ ...context, change }, linted, found, running));
     const objections = [...Map.groupBy(found.objections, ({ name }) => name).values()].flatMap(
       ([one]) => (one ? { ...one, isAccepted: given.accepted.includes(one.name) } : []),
     );
     for (const { title, text, quotesInput } of state.notes)
-      if (quotesInput) runner.say(`${title}: ${text}`);
+      if (quotesInput) options.progress.say(`${title}: ${text}`);
     const said = [...found.warnings, ...objections.map(({ message }) => message)];
     const warnings = [
       ...found.warnings,

@@ -3,7 +3,6 @@
 import { triedClients } from '../../checker/applications/routes.ts';
 import { ofKind } from '../../checker/run-index.ts';
 import { compareSettings } from '../../expectations/kept-settings.ts';
-import { failuresOf, hasStarted, type Trial } from '../../fix/trial.ts';
 import { ignoreEntries } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { placeOf } from '../../kube/place.ts';
@@ -30,6 +29,7 @@ import {
 import { allObjects } from '../../source/select/left-out.ts';
 import type { Source } from '../../source/source.ts';
 import { readEvents } from '../../stored/stored-evidence.ts';
+import { failuresOf, hasStarted, type Trial } from '../../trials/trial.ts';
 import type { Change } from '../change.ts';
 import type { ChangeFinding } from '../result.ts';
 import type { CureObjection } from './result.ts';

@@ -1,6 +1,7 @@
 /** Whether a run blocks the change, and what to do then where no waiver applies. */
 
 import { describeError, UsageError } from '../../model/errors.ts';
+import { isFailure } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import { failsOnlyInCrash } from '../../report/text/crash-text.ts';
 import { isInterrupted } from '../../run/run.ts';
@@ -32,9 +33,7 @@ const outcomes = {
 
 /** The budget that would accept each outage of a fresh install that ended too late. */
 function budgetAdvice({ stage, report }: ChangeRun): readonly UnblockingAdvice[] {
-  const needed = report.checks.flatMap(({ verdict, expectedRed, neededBudgetMs = [] }) =>
-    verdict === 'fail' && !expectedRed ? neededBudgetMs : [],
-  );
+  const needed = report.checks.filter(isFailure).flatMap((one) => one.neededBudgetMs ?? []);
   if (stage !== 'fresh-install' || needed.length === 0) return [];
   const seconds = Math.ceil(Math.max(...needed) / 1000);
   const text = `An outage over its budget blocks even if the base has one too. To accept this one, set assert.outageBudget in the plan to ${seconds}s, or more to allow for variation.`;

@@ -1,8 +1,6 @@
 /** Tells the failures of a fresh install that the base has too from those that the change brings. */
 
-import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { failuresOf } from '../../fix/trial.ts';
 import { UsageError } from '../../model/errors.ts';
 import { testsCrash } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
@@ -13,21 +11,22 @@ import { failsOnlyInCrash, hasCrashed } from '../../report/text/crash-text.ts';
 import { type Inventory, inventoryOf, safeguardsOf } from '../../source/safeguards.ts';
 import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
 import { serverProgram, shells } from '../../source/server/trace.ts';
+import { failuresOf, type Trial } from '../../trials/trial.ts';
 import { withBasePlan } from '../base/base-run.ts';
 import { doubtAbout } from '../compare/doubts.ts';
 import { isOldDefect } from '../compare/same-failure.ts';
-import type { Launched, RunningContext } from '../context.ts';
+import type { RunningContext } from '../context.ts';
 import type { LintedChange } from './lint-change.ts';
 import { findingsWithLossAllowed, reviewed } from './reviewed-report.ts';
-import { reviewUpgrade } from './waivers.ts';
+import { applyWaivers } from './waivers.ts';
 
 /** The report of a failed fresh install, without what a run of the base fails in the same way. */
 export async function withoutOldDefects(
   context: RunningContext,
-  fresh: Launched,
+  fresh: Trial,
   linted: LintedChange,
 ): Promise<Report> {
-  const { plan, runner, state, signal } = context;
+  const { plan, runs, state, signal } = context;
   const { report } = fresh;
   const failures = failuresOf(fresh);
   const mayBeOld =
@@ -50,13 +49,10 @@ export async function withoutOldDefects(
     });
     return report;
   }
-  runner.say('testing the base, to see whether it fails too');
-  const base = await withBasePlan(context, join(plan.reportDir, 'base'), (own) =>
+  const head = { name: 'base', purpose: 'the base, to see whether it fails too' };
+  const base = await withBasePlan(context, (own) =>
     // The change that turns the crash on has not caused what the crash finds.
-    runner.run(
-      plan.faults.crash ? { ...own, faults: { ...own.faults, crash: true } } : own,
-      'control',
-    ),
+    runs.run(head, plan.faults.crash ? { ...own, faults: { ...own.faults, crash: true } } : own),
   ).catch((error: unknown) => {
     if (error instanceof UsageError) return null;
     throw error;
@@ -69,7 +65,7 @@ export async function withoutOldDefects(
   if (isOfCrash && !failsOnlyInCrash(report)) return report;
   state.oldFailures = oldFailures;
   for (const { id } of base?.report.warnings ?? []) state.warningsOfBase.add(id);
-  const review = reviewUpgrade(report, {
+  const review = applyWaivers(report, {
     waivers: [],
     untestable: [],
     oldFailures,

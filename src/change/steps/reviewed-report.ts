@@ -8,7 +8,7 @@ import type { Finding } from '../../model/verdict/finding.ts';
 import { readEvidence } from '../../stored/stored-evidence.ts';
 import { isOldDefect, isSameFailure } from '../compare/same-failure.ts';
 import type { ChangeState } from '../context.ts';
-import type { Review } from './waivers.ts';
+import type { Ruling } from './waivers.ts';
 
 export function findingsWithLossAllowed(reportDir: string, report: Report): readonly Finding[] {
   const { plan, ...evidence } = readEvidence(reportDir, report);
@@ -19,7 +19,7 @@ export function findingsWithLossAllowed(reportDir: string, report: Report): read
 /** The report without what the change accepts or the base has too. The notes name that. */
 export function reviewed(
   report: Report,
-  { verdict, waived, unwaived, violations, unreached, undecided }: Review,
+  { verdict, waived, unwaived, violations, unreached, undecided }: Ruling,
   state: ChangeState,
   run: 'the fresh install' | 'the upgrade',
 ): Report {

@@ -16,18 +16,19 @@ import { routeTable } from '../../report/tables/route-table.ts';
 import { sectionLines } from '../../report/tables/section-lines.ts';
 import { installOnly } from '../../source/plan-from.ts';
 import { openReportFolder } from '../../stored/report-folder.ts';
+import { readEvents } from '../../stored/stored-evidence.ts';
+import type { Runs } from '../../trials/runs.ts';
+import type { RunHead } from '../../trials/trial.ts';
 import { withBasePlan } from '../base/base-run.ts';
-import type { Block, Runner, RunningContext } from '../context.ts';
+import type { Block, RunningContext } from '../context.ts';
 import { blockAfter, isBlocking } from './gate.ts';
 
 const stage = 'comparison of routes';
 
-/** @param ofRun the events of the plan's own run; null when only clients changed, so that there is none */
-export async function routesStep(
-  context: RunningContext,
-  ofRun: readonly RunEvent[] | null,
-): Promise<Block | null> {
+export async function routesStep(context: RunningContext): Promise<Block | null> {
   const { state, failOn } = context;
+  // When only clients change, the plan has no run of its own.
+  const ofRun = state.fresh && readEvents(state.fresh.reportDir);
   const head = ofRun ?? (await installHead(context));
   const base = needsBaseRoutes(head) ? await installBase(context) : [];
   const { finding, warnings: falls } = compareRoutes(base, head, context.change.routes.pairing);
@@ -54,23 +55,23 @@ export async function routesStep(
 }
 
 /** Installs the plan's set-up and tries its clients' routes, with no load and no fault. */
-async function install(plan: Plan, runner: Runner): Promise<readonly RunEvent[]> {
-  const ran = await runner.run(await installOnly(plan), 'routes');
+async function install(head: RunHead, plan: Plan, runs: Runs): Promise<readonly RunEvent[]> {
+  const ran = await runs.run({ ...head, triesRoutes: true }, await installOnly(plan));
   if (ran.failure !== null) throw ran.failure;
   if (ran.report.outsideMasters) throw new InfrastructureError(ran.report.reasons.join('. '));
-  return ran.events();
+  return readEvents(ran.reportDir);
 }
 
-async function installHead({ plan, runner, state }: RunningContext): Promise<readonly RunEvent[]> {
-  runner.say("testing the clients' routes without a fault, because only their settings change");
+async function installHead({ plan, runs, state }: RunningContext): Promise<readonly RunEvent[]> {
+  const purpose = "the clients' routes without a fault, because only their settings change";
   // An earlier run's report would pass for this check's.
   openReportFolder(plan.reportDir).useReserve();
   const reportDir = join(plan.reportDir, 'routes');
-  const events = await install({ ...plan, reportDir }, runner);
+  const events = await install({ name: 'routes', purpose }, plan, runs);
   const clients = triedClients(events);
   if (!clients) state.skipped(stage, `the set-up did not become healthy; see ${reportDir}`);
   const results = routeResults(events);
-  for (const line of results ? sectionLines(routeTable(results)) : []) runner.say(line);
+  for (const line of results ? sectionLines(routeTable(results)) : []) runs.say(line);
   const unjudged = (clients ?? []).flatMap(({ workload, routes }) =>
     routes.flatMap((route) => {
       if (!route.counts) return [];
@@ -90,11 +91,11 @@ async function installHead({ plan, runner, state }: RunningContext): Promise<rea
 
 /** A base that cannot start must not block its repair. */
 async function installBase(context: RunningContext): Promise<readonly RunEvent[]> {
-  const { plan, runner, state } = context;
-  runner.say("installing the base, because a client's route does not write");
-  const reportDir = resolve(plan.reportDir, 'routes-of-base');
+  const { plan, runs, state } = context;
+  const head = { name: 'routes-of-base', purpose: "the base, as a client's route does not write" };
+  const reportDir = resolve(plan.reportDir, head.name);
   try {
-    const events = await withBasePlan(context, reportDir, (own) => install(own, runner));
+    const events = await withBasePlan(context, (own) => install(head, own, runs));
     if (events.some(({ kind }) => kind === 'broken') && !triedClients(events))
       state.skipped(stage, `the base did not become healthy; see ${reportDir}`);
     return events;

@@ -14,7 +14,7 @@ import type { RunningContext } from '../context.ts';
 export async function withSameNodes(
   context: RunningContext<Change>,
 ): Promise<RunningContext<Change>> {
-  const { plan, change, runner, signal } = context;
+  const { plan, change, runs, signal } = context;
   if (change.base === null || !mayAddNodes(plan)) return context;
   const count = nodesForSides([change.base.source.objects, change.head.source.objects]);
   if (count === null) return context;
@@ -27,6 +27,6 @@ export async function withSameNodes(
     if (error instanceof UsageError) return context;
     throw error;
   }
-  runner.say(`for both sides of the change, ${addedNodesText(count)}`);
+  runs.say(`for both sides of the change, ${addedNodesText(count)}`);
   return { ...context, plan: fitted };
 }

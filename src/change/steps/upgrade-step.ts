@@ -1,45 +1,49 @@
-import { rename, rm } from 'node:fs/promises';
 import { relative } from 'node:path';
 import { reasonsOf } from '../../checker/compose.ts';
 import { indexEvidence } from '../../checker/index-evidence.ts';
 import { ofKind } from '../../checker/run-index.ts';
+import { freshInstall } from '../../checker/structure/fresh-install.ts';
 import { judgeOperator } from '../../checker/structure/operator-rollout.ts';
 import { warningsOf } from '../../checker/warnings/warnings.ts';
-import { type Ran, runUpgrade } from '../../fix/upgrade-runs.ts';
 import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { upgradeFault } from '../../model/fault.ts';
 import { notTestedPrefix, type Report } from '../../model/report.ts';
 import { isRunRule } from '../../model/setting-rules.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
+import { isFailure } from '../../model/verdict/finding.ts';
 import { type PlannedUpgrade, upgradeFromBase } from '../../run/upgrade-from-base.ts';
 import { allObjects } from '../../source/select/left-out.ts';
 import { unreadSettings } from '../../source/upgrade/unread-settings.ts';
 import { readEvents, readEvidence } from '../../stored/stored-evidence.ts';
+import type { Trial } from '../../trials/trial.ts';
+import { runUpgrade } from '../../trials/upgrade-runs.ts';
 import type { BaseSetup, ComparedChange } from '../change.ts';
 import { settingsOf } from '../compare/read-change.ts';
-import type { Block, Launched, RunningContext } from '../context.ts';
+import type { Block, RunningContext } from '../context.ts';
 import type { UnblockingAdvice } from '../result.ts';
 import { gateRun } from './gate.ts';
 import { type LintedChange, predictingRules } from './lint-change.ts';
 import { findingsWithLossAllowed, idsOf, reviewed } from './reviewed-report.ts';
 import { waiverLines } from './waiver-line.ts';
-import { entriesFor, type Review, reviewUpgrade } from './waivers.ts';
+import { applyWaivers, entriesFor, type Ruling } from './waivers.ts';
+
+export const baseRestart = 'base-restart';
 
 /** Runs the upgrade from the base, and judges it with the pull request's waivers. */
 export async function upgradeStep(
   context: RunningContext,
   from: BaseSetup,
-  fresh: Launched,
+  fresh: Trial,
   linted: LintedChange,
 ): Promise<Block | null> {
-  const { state, runner, change } = context;
+  const { state, runs, change } = context;
   const skip = (why: string): null => {
     state.skipped(upgradeFault, why);
     return null;
   };
   const upgrade = await planUpgrade(context, from);
   if (typeof upgrade === 'string') return skip(upgrade);
-  if (upgrade.note) runner.say(upgrade.note);
+  if (upgrade.note) runs.say(upgrade.note);
   const { undecided: untestable = [], assumed = [] } = upgrade.hidden ?? {};
   for (const line of [...untestable, ...assumed]) state.notTested(withoutFlags(line));
   for (const line of unreadSettings(change.head.source.objects, change.base.source.objects))
@@ -49,28 +53,23 @@ export async function upgradeStep(
     return null;
   }
 
-  const reviewOf = ({ report, reportDir }: Ran): Review =>
-    reviewUpgrade(report, {
+  const rulingOn = ({ report, reportDir }: Trial): Ruling =>
+    applyWaivers(report, {
       waivers: linted.waivers,
       oldFailures: state.oldFailures,
       untestable: [...untestable, ...operatorGaps({ report, reportDir }).map(({ text }) => text)],
       withLossAllowed: () => findingsWithLossAllowed(reportDir, report),
     });
-  let hasRun = false;
+  const madeBefore = runs.trials.length;
   const ran = await runUpgrade(upgrade, {
     fresh: fresh.report,
-    isAccepted: (one) => reviewOf(one).verdict === 'pass',
-    setAside,
-    async run(own, purpose, isUpgrade) {
-      runner.say(`testing ${purpose}`);
-      const one = await (isUpgrade
-        ? runner.run(own, 'upgrade', fresh)
-        : runner.run(own, 'control'));
-      hasRun = true;
-      return one;
-    },
+    isAccepted: (one) => rulingOn(one).verdict === 'pass',
+    freshInstall: freshInstall(readEvents(fresh.reportDir)),
+    names: { control: baseRestart },
+    run: runs.run,
   }).catch((error: unknown) => {
-    if (error instanceof UsageError && !hasRun) return skip(error.message);
+    if (error instanceof UsageError && runs.trials.length === madeBefore)
+      return skip(error.message);
     throw error;
   });
   if (ran === null) return null;
@@ -87,19 +86,19 @@ export async function upgradeStep(
   if (ran.failure !== null)
     return gateRun({ stage: 'upgrade', reportDir, report: ran.report }, ran.failure, context);
 
-  const review = reviewOf(ran);
+  const ruling = rulingOn(ran);
   for (const { text, isSkip } of operatorGaps(ran)) {
-    if (isSkip && review.verdict === 'pass') return skip(`${text}; see ${reportDir}`);
+    if (isSkip && ruling.verdict === 'pass') return skip(`${text}; see ${reportDir}`);
     state.notTested(text);
   }
   const ofBase = warningsBeforeRollout(ran);
   for (const id of ofBase) state.warningsOfBase.add(id);
   // The fresh install has those of the base's warnings that the change keeps.
   const warnings = ran.report.warnings?.filter(({ id }) => !ofBase.includes(id)) ?? [];
-  const report = { ...reviewed(ran.report, review, state, 'the upgrade'), warnings };
+  const report = { ...reviewed(ran.report, ruling, state, 'the upgrade'), warnings };
   const block = gateRun({ stage: 'upgrade', reportDir, report }, null, context);
-  return block && review.verdict === 'fail'
-    ? { ...block, waysThrough: await waysAfter(review, linted, change) }
+  return block && ruling.verdict === 'fail'
+    ? { ...block, waysThrough: await waysAfter(ruling, linted, change) }
     : block;
 }
 
@@ -118,14 +117,6 @@ export async function planUpgrade(
   return upgradeFromBase({ base, from: change.base.plan, to: plan, settings }, signal);
 }
 
-/** Frees the upgrade's folder for the run that decides. */
-export async function setAside(reportDir: string, suffix: string): Promise<string> {
-  const aside = `${reportDir}-${suffix}`;
-  await rm(aside, { recursive: true, force: true });
-  await rename(reportDir, aside);
-  return aside;
-}
-
 /**
  * What remains of a run that could not follow the rollout to its end. Servers that are out of its
  * reach explain an outage, but no counter that went back, so only the latter gives a failed report.
@@ -134,9 +125,7 @@ export function stoppedRollout(report: Report): {
   readonly report?: Report;
   readonly text: string;
 } {
-  const failed = report.checks.filter(
-    ({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed,
-  );
+  const failed = report.checks.filter(isFailure);
   const checks = failed.filter(({ id }) => checkTraits[id].aboutData !== null);
   return {
     ...(checks.length > 0 && {
@@ -147,7 +136,7 @@ export function stoppedRollout(report: Report): {
 }
 
 /** What an operator's rollout has left untested, in the words of `upgrade-accepted`. */
-function operatorGaps({ report, reportDir }: Pick<Ran, 'report' | 'reportDir'>): readonly {
+function operatorGaps({ report, reportDir }: Pick<Trial, 'report' | 'reportDir'>): readonly {
   readonly text: string;
   readonly isSkip: boolean;
 }[] {
@@ -162,7 +151,7 @@ function operatorGaps({ report, reportDir }: Pick<Ran, 'report' | 'reportDir'>):
 }
 
 /** The ids of the warnings that the base had earned before the change reached it. */
-function warningsBeforeRollout({ report, reportDir }: Ran): readonly string[] {
+function warningsBeforeRollout({ report, reportDir }: Trial): readonly string[] {
   const rollout = report.faults.find(({ name }) => name === upgradeFault);
   if (!rollout || !report.warnings?.length) return [];
   const evidence = readEvidence(reportDir, report);
@@ -211,7 +200,7 @@ function defectOfBase(
 }
 
 async function waysAfter(
-  { violations, unwaived }: Review,
+  { violations, unwaived }: Ruling,
   linted: LintedChange,
   { head, base }: ComparedChange,
 ): Promise<readonly UnblockingAdvice[]> {

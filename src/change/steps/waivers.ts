@@ -1,6 +1,7 @@
 /** Which failures of the upgrade a pull request accepts. A waiver ends when the base has it too. */
 
 import type { CauseId } from '../../checker/causes/catalogue.ts';
+import { verdictWithout } from '../../checker/compose.ts';
 import { mayClear, reasonOf } from '../../checker/excuses.ts';
 import {
   type IgnoreEntry,
@@ -96,7 +97,7 @@ export function entryOfRule(id: string, base: readonly KubeObject[]): IgnoreEntr
 }
 
 /** The upgrade as the pull request's check judges it. Its report stays as the run wrote it. */
-export interface Review {
+export interface Ruling {
   readonly verdict: Verdict;
   readonly waived: readonly Finding[];
   /** Failures that a waiver could accept. */
@@ -107,7 +108,7 @@ export interface Review {
   readonly undecided: readonly Finding[];
 }
 
-export interface ReviewContext {
+export interface WaiverContext {
   readonly waivers: readonly IgnoreEntry[];
   /** The base's own failures, which count like a waiver of the same. */
   readonly oldFailures?: readonly Finding[];
@@ -117,7 +118,7 @@ export interface ReviewContext {
   withLossAllowed(): readonly Finding[];
 }
 
-export function reviewUpgrade(report: Report, context: ReviewContext): Review {
+export function applyWaivers(report: Report, context: WaiverContext): Ruling {
   const deciding = report.checks.filter(({ expectedRed }) => !expectedRed);
   const failures = deciding.filter(({ verdict }) => verdict === 'fail');
   const violations = violationsAmong(failures, context);
@@ -136,17 +137,12 @@ export function reviewUpgrade(report: Report, context: ReviewContext): Review {
   const unreached = open.filter((one) => followsFrom(waived, one));
   const undecided = open.filter((one) => !untested.includes(one) && !unreached.includes(one));
 
-  const verdictOfRest = (): Verdict => {
-    if (report.verdict === 'error' || waived.length + untested.length === 0) return report.verdict;
-    if (waived.length < failures.length) return 'fail';
-    if (undecided.length > 0) return 'inconclusive';
-    return report.leftovers ? 'error' : 'pass';
-  };
-  return { verdict: verdictOfRest(), waived, unwaived, violations, unreached, undecided };
+  const verdict = verdictWithout(report, [...waived, ...untested, ...unreached]);
+  return { verdict, waived, unwaived, violations, unreached, undecided };
 }
 
 /** Two owners, two values, a duplicate or an impossible count. Data that is only missing is none. */
-function violationsAmong(failures: readonly Finding[], context: ReviewContext): readonly Finding[] {
+function violationsAmong(failures: readonly Finding[], context: WaiverContext): readonly Finding[] {
   const isSuspect = ({ id, contradiction }: Finding): boolean =>
     contradiction === 'sure' || (checkTraits[id].aboutData === 'wrong' && id !== 'linearizable');
   const suspects = failures.filter(isSuspect);

@@ -1,7 +1,7 @@
 /** What a confined run refused, and which failures may only follow from that. */
 import type { Refusal } from '../../model/event/kube.ts';
 import type { Report } from '../../model/report.ts';
-import type { Finding } from '../../model/verdict/finding.ts';
+import { type Finding, isFailure } from '../../model/verdict/finding.ts';
 import { withMissingEvidence } from '../guards/evidence-steps.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { type CauseId, withCause } from './catalogue.ts';
@@ -46,7 +46,7 @@ export function withRefusedConnection(
   finding: Finding,
   contextOf: () => CauseContext,
 ): Finding {
-  const refused = finding.verdict === 'fail' && !finding.expectedRed ? suspectRefusals(run) : [];
+  const refused = isFailure(finding) ? suspectRefusals(run) : [];
   if (refused.length === 0) return finding;
   const context = contextOf();
   if (loggedRefusal(context)) return finding;

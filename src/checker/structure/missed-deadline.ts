@@ -1,3 +1,4 @@
+import { isFailure } from '../../model/verdict/finding.ts';
 import { withClaims } from '../expectations.ts';
 import { applyEvidenceSteps } from '../guards/evidence-steps.ts';
 import type { RunIndex } from '../run-index.ts';
@@ -20,7 +21,7 @@ export function hasMissedDeadline(run: RunIndex): boolean {
     state: deadlineState(finding.id, spans, deadlines),
   }));
   return (
-    checks.some((one) => one.verdict === 'fail' && !one.expectedRed && one.state !== 'met') &&
+    checks.some((one) => isFailure(one) && one.state !== 'met') &&
     checks.every((one) => one.verdict === 'fail' || one.state !== 'open')
   );
 }

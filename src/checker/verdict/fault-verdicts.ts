@@ -1,6 +1,6 @@
 import { areTogether } from '../../model/fault-step.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
-import type { Finding } from '../../model/verdict/finding.ts';
+import { type Finding, isFailure } from '../../model/verdict/finding.ts';
 import type { CheckVerdict } from '../../model/verdict/verdict.ts';
 import { blame } from '../availability/failover-trials.ts';
 import { compose } from '../compose.ts';
@@ -17,14 +17,9 @@ export function faultVerdicts(
   findings: readonly Finding[],
   rollbacks: ReadonlySet<IndexedFault>,
 ): (id: string) => CheckVerdict {
-  const ofData = findings.filter(
-    ({ id, verdict, faultId, client, expectedRed }) =>
-      verdict === 'fail' &&
-      !expectedRed &&
-      !faultId &&
-      !client &&
-      checkTraits[id].aboutData !== null,
-  );
+  const ofData = findings
+    .filter(isFailure)
+    .filter(({ id, faultId, client }) => !faultId && !client && checkTraits[id].aboutData !== null);
   const blamed = [...blame(run, load, ofData, rollbacks).faults];
   const possible = (rollbacks.size > 0 ? [...rollbacks] : run.faults).map(({ id }) => id);
   const suspects = ofData.length > 0 && blamed.length === 0 ? possible : [];

@@ -1,6 +1,7 @@
 import {
   type Adjustment,
   type Finding,
+  isFailure,
   type VerdictStepId,
   verdictStepIds,
 } from '../../model/verdict/finding.ts';
@@ -129,7 +130,7 @@ function applySnapshotChanges(
   const [changes] = ofKind(run.events, 'snapshot-changes');
   if (changes === undefined) return findings;
   return findings.map((finding) =>
-    finding.verdict === 'fail' && !finding.expectedRed
+    isFailure(finding)
       ? withMissingEvidence({
           ...finding,
           doubt: 'ambiguous',

@@ -50,3 +50,8 @@ export interface Finding extends TypeOf<typeof finding> {
 export function isStalled({ doubt, starved }: Finding): boolean {
   return doubt === 'stall' || starved === true;
 }
+
+/** Whether the finding failed, and neither a claim nor the plan expects that. */
+export function isFailure({ verdict, expectedRed }: Finding): boolean {
+  return verdict === 'fail' && !expectedRed;
+}

@@ -1,5 +1,5 @@
 import type { Report } from '../../model/report.ts';
-import { checkIds, type Finding } from '../../model/verdict/finding.ts';
+import { checkIds, type Finding, isFailure } from '../../model/verdict/finding.ts';
 import type { CheckVerdict, Verdict } from '../../model/verdict/verdict.ts';
 import { isAppFigure, isOfReadiness, probeConditions } from '../answers/app-outage.ts';
 import { awayText, conditionDifferences, dataText, hasPlainDelete } from './differences.ts';
@@ -218,7 +218,7 @@ export function verdictOf(
   id: Finding['id'],
 ): { readonly verdict: CheckVerdict; readonly observed: string } | null {
   const found = checks.filter((finding) => finding.id === id);
-  const failed = found.find(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed);
+  const failed = found.find(isFailure);
   const open = found.find(({ verdict, expectedRed }) => verdict === 'inconclusive' && !expectedRed);
   const shown = failed ?? open ?? found[0];
   if (!shown) return null;

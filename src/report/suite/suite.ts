@@ -2,6 +2,7 @@ import { silentFromMs } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
 import type { RowFigures, SuiteReport, SuiteRow } from '../../model/suite.ts';
 import { missingParts, partText, type SuiteHead } from '../../model/suite-part.ts';
+import { isFailure } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import { namingAll, type Warning } from '../../model/verdict/warning.ts';
 import { headline } from '../answers/headline.ts';
@@ -72,7 +73,7 @@ export function rowOf(head: RowHead, report: Report): SuiteRow {
 /** The run has applied the claims already. An error outranks a failure, and must not hide it. */
 function isBeyondExcuse({ verdict, checks, leftovers = [], outsideMasters }: Report): boolean {
   if (outsideMasters) return true;
-  const hasFailure = checks.some((check) => check.verdict === 'fail' && !check.expectedRed);
+  const hasFailure = checks.some(isFailure);
   return verdict === 'fail' || (verdict === 'error' && (hasFailure || leftovers.length > 0));
 }
 

@@ -2,6 +2,7 @@ import { type ServerSettings, secretValues } from '../../model/event/settings.ts
 import { asList } from '../../model/json-value.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import { remarksOfKind } from '../../model/remark.ts';
+import { secretSetting } from '../../model/text/password-names.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { serversUnderTest } from '../../source/places.ts';
 import type { TopologyContext } from '../context.ts';
@@ -20,8 +21,6 @@ const masterSettings = [
   'notification-script',
   'client-reconfig-script',
 ];
-/** A pattern also covers the settings of modules and forks, whose names are not known. */
-const secretName = /^(sentinel )?\S*(pass|secret|token|credential|auth$|key$)/i;
 /** These errors mean that a command is renamed, denied or too new for the server. */
 const refusals = ['ERR', 'NOPERM', 'NOAUTH', 'WRONGPASS'];
 const maxAttempts = 3;
@@ -117,7 +116,7 @@ function settingsOfMasters(reply: unknown): readonly Setting[] {
 /** The value without secrets, and without the run's id, which no other run shares. */
 function storedValue({ setup, redact, runId }: TopologyContext, [name, value]: Setting): string {
   if (value === '') return value;
-  if (!secretName.test(name)) {
+  if (!secretSetting.test(name)) {
     const isPlain = /^(yes|no|[\d -]+)$/.test(value) || redact(value) === value;
     return isPlain ? value.replaceAll(runId, 'RUN') : secretValues.other;
   }

@@ -7,6 +7,7 @@ import { convergenceFindings, recoveryOf } from '../../checker/structure/converg
 import { leftOutText } from '../../checker/verdict/left-out.ts';
 import { hasDefaultCount } from '../../model/fault-step.ts';
 import type { Plan } from '../../model/plan.ts';
+import { isFailure } from '../../model/verdict/finding.ts';
 import type { WorldState } from '../../topology/state.ts';
 import type { RunContext } from '../context.ts';
 import { topologyNow } from '../setup/start/detect-topology.ts';
@@ -47,5 +48,5 @@ function hasFailedForGood(run: RunIndex, world: WorldState): boolean {
   if (!fault || run.topology.violations(world, fault.expectation).length === 0) return false;
   return convergenceFindings(run, fault, recoveryOf(run, fault))
     .map((finding) => withClaims(applyEvidenceSteps(run, finding), fault, run.plan.faults.claims))
-    .some(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed);
+    .some(isFailure);
 }

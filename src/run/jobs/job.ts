@@ -2,13 +2,14 @@ import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import type { ReportedSettings } from '../../model/setting-rules.ts';
 import type { UndoLog } from '../../provider/provider.ts';
-import { launch, newRunId } from '../launch.ts';
+import { type Launch, launch, newRunId } from '../launch.ts';
 import type { RunOptions } from '../run-options.ts';
 import type { Progress } from '../watch/progress.ts';
 import { shareProvider } from './shared-provider.ts';
 
 /** What a job needs to make one run. It can be sent to another process. */
-export interface Order extends Pick<RunOptions, 'freshInstall' | 'invocation'> {
+export interface Order
+  extends Pick<RunOptions, 'freshInstall' | 'invocation' | 'newImages' | 'triesRoutes'> {
   readonly plan: Plan;
   /** Whether a failed run writes fix.patch. */
   readonly writesPatch: boolean;
@@ -18,6 +19,8 @@ export interface Order extends Pick<RunOptions, 'freshInstall' | 'invocation'> {
 export interface Watchers extends Pick<RunOptions, 'onFirstFault'> {
   readonly progress: Progress;
   readonly signal: AbortSignal;
+  /** Stands in for `launch`. Such a run stays in the command's process and its working folder. */
+  readonly launch?: Launch | undefined;
 }
 
 export interface JobResult {
@@ -57,18 +60,17 @@ export function openLocalJob(
 ): Job {
   const shared = shareProvider(id, undo);
   return {
-    async run({ plan, freshInstall, invocation, writesPatch }, watchers) {
+    async run({ plan, writesPatch, ...order }, { launch: start = launch, ...watchers }) {
       const createdBeforeMs = shared.creationMs();
-      const { report, failure, reported } = await launch(plan, {
+      const { report, failure, reported } = await start(plan, {
+        ...order,
         ...watchers,
         runId: newRunId(),
         stateDir,
         keepsV8Flags,
-        freshInstall,
-        invocation,
         openProvider: shared.open,
         patchLint: writesPatch ? patchLint : undefined,
-        lintSettings,
+        lintSettings: order.triesRoutes ? undefined : lintSettings,
       });
       return { report, failure, reported, oneOffMs: shared.creationMs() - createdBeforeMs };
     },

@@ -31,11 +31,11 @@ export function runAgainAlone(
 }
 
 /** The run that decides keeps the report folder, and the other one moves into it. */
-export async function settleByRun<Result extends Pick<TaskResult, 'report' | 'failure'>>(
+async function settleByRun(
   folder: string,
-  first: Result,
-  runAgain: () => Promise<Result>,
-): Promise<Result & Pick<Repeated, 'ranAgain'>> {
+  first: TaskResult,
+  runAgain: () => Promise<TaskResult>,
+): Promise<Repeated> {
   const aside = `${resolve(folder)}.first-run`;
   renameSync(folder, aside);
   const second = await runAgain().catch(() => null);

@@ -1,15 +1,15 @@
-/** Shares a command's jobs among its runs. `suite` and `fix` both use it. */
+/** Shares a command's jobs among its runs. */
 import { describeError } from '../../model/errors.ts';
 import type { PhaseName } from '../../model/event/lifecycle.ts';
 import { newRunId } from '../launch.ts';
-import type { RunOptions } from '../run-options.ts';
 import { journalDir, openJournal } from '../undo/journal.ts';
 import type { Progress } from '../watch/progress.ts';
-import { type Job, type JobResult, type Order, openLocalJob, type RunLint } from './job.ts';
+import type { Job, JobResult, Order, RunLint, Watchers } from './job.ts';
+import { openLocalJob } from './job.ts';
 import { openJobProcess } from './job-process.ts';
 import { shareDisplay } from './shared-display.ts';
 
-export interface Task extends Order, Pick<RunOptions, 'onFirstFault'> {
+export interface Task extends Order, Pick<Watchers, 'onFirstFault' | 'launch'> {
   readonly name: string;
   /** Stands before its lines while other runs print theirs; left out: the name. */
   readonly title?: string;
@@ -55,9 +55,9 @@ export function openRunner(options: RunnerOptions): Runner {
   const { id, jobs, stateDir } = options;
   const undo = openJournal(journalDir(stateDir), id);
   let opened = 0;
-  const openJob = (): Job => {
+  const openJob = (isLocal: boolean): Job => {
     const own = { id: opened++ === 0 ? id : newRunId(), stateDir, undo };
-    return jobs === 1 ? openLocalJob(own, options) : openJobProcess(own);
+    return isLocal ? openLocalJob(own, options) : openJobProcess(own);
   };
   const runner = runnerOn(jobs, openJob, options);
   return {
@@ -85,11 +85,15 @@ interface Turn {
  * Runs start one after the other. That spreads their CPU time, and keeps two from rendering the same
  * files at once. Until one has reached its fault, the set-up may be unable to start, so none joins it.
  */
-export function runnerOn(jobs: number, openJob: () => Job, given: Surroundings): Runner {
+export function runnerOn(
+  jobs: number,
+  openJob: (isLocal: boolean) => Job,
+  given: Surroundings,
+): Runner {
   const display = shareDisplay(given.progress);
   const waiting: { readonly isAlone: () => boolean; begin(turn: Turn): void }[] = [];
   const turns = new Set<Turn>();
-  const idle: Job[] = [];
+  const [idleHere, idleElsewhere]: [Job[], Job[]] = [[], []];
   const errors: string[] = [];
   let hasReachedFault = false;
 
@@ -111,7 +115,7 @@ export function runnerOn(jobs: number, openJob: () => Job, given: Surroundings):
   }
 
   async function run(turn: Turn, task: Task): Promise<TaskResult> {
-    const { name, title = name, signal, onFirstFault, ...order } = task;
+    const { name, title = name, signal, onFirstFault, launch, ...order } = task;
     if (turns.size > 1) for (const one of turns) one.wasBesideOthers = true;
     const hasStarted = (): void => {
       turn.isStarting = false;
@@ -124,9 +128,12 @@ export function runnerOn(jobs: number, openJob: () => Job, given: Surroundings):
       timer ??= setTimeout(hasStarted, busyStartMs);
       if (phaseName === 'load-before') hasStarted();
     };
-    const job = idle.pop() ?? openJob();
+    const isLocal = jobs === 1 || launch !== undefined;
+    const idle = isLocal ? idleHere : idleElsewhere;
+    const job = idle.pop() ?? openJob(isLocal);
     try {
       const result = await job.run(order, {
+        launch,
         progress: { ...shown, phase },
         signal: signal ? AbortSignal.any([given.signal, signal]) : given.signal,
         onFirstFault(installed) {
@@ -164,7 +171,7 @@ export function runnerOn(jobs: number, openJob: () => Job, given: Surroundings):
       }
     },
     async close() {
-      await Promise.all(idle.splice(0).map(close));
+      await Promise.all([...idleHere.splice(0), ...idleElsewhere.splice(0)].map(close));
       return errors;
     },
   };

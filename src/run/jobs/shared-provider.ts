@@ -1,9 +1,11 @@
-import { describeError } from '../../model/errors.ts';
+import { describeError, InfrastructureError } from '../../model/errors.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import { providerTraits } from '../../model/provider-traits.ts';
 import { systemClock } from '../../platform/clock.ts';
 import type { KindProvider } from '../../provider/kind/kind.ts';
-import type { UndoLog } from '../../provider/provider.ts';
+import type { Provider, UndoLog } from '../../provider/provider.ts';
+import type { ProviderContext } from '../run-options.ts';
 import { openProvider } from '../setup/open-provider.ts';
 
 export interface SharedProvider {
@@ -30,7 +32,8 @@ const opensItsOwn = (name: ProviderName, { provider, setup }: Plan) =>
 export function shareProvider(jobId: string, undo: UndoLog): SharedProvider {
   let cluster: KindProvider | null = null;
   let nodes = 0;
-  let zones: number | undefined;
+  let features: readonly string[] = [];
+  let last: ProviderContext | null = null;
   let creationMs: number | null = null;
   const dispose = async () => {
     await cluster?.dispose();
@@ -40,12 +43,20 @@ export function shareProvider(jobId: string, undo: UndoLog): SharedProvider {
     async open(name, plan, run, runContext) {
       const context = { ...runContext, undo };
       const { signal } = context;
-      if (opensItsOwn(name, plan)) return openProvider(name, plan, run, context);
+      if (plan.keep !== 'never' || opensItsOwn(name, plan)) {
+        await dispose();
+        // What may be kept outlives the command's journal.
+        return openProvider(name, plan, run, plan.keep === 'never' ? context : runContext);
+      }
+      const needed = featuresFor(plan, context);
       // The later runs keep a worker that one has added, which a single server does not notice.
-      if (plan.provider.nodes > nodes || plan.provider.zones !== zones) await dispose();
-      if (cluster !== null) {
+      if (plan.provider.nodes > nodes || needed.some((one) => !features.includes(one)))
+        await dispose();
+      const previous = last;
+      last = context;
+      if (cluster && previous) {
         try {
-          return await cluster.lend(signal);
+          return await lendAgain(cluster, previous, context);
         } catch (error) {
           signal.throwIfAborted();
           run.say(`replacing the cluster, because it cannot be reused: ${describeError(error)}`);
@@ -55,11 +66,46 @@ export function shareProvider(jobId: string, undo: UndoLog): SharedProvider {
       const startUs = systemClock.nowUs();
       const ofJob = { ...run, runId: jobId };
       cluster = (await openProvider(name, plan, ofJob, context)) as KindProvider;
-      ({ nodes, zones } = plan.provider);
+      [nodes, features] = [plan.provider.nodes, needed];
       creationMs ??= (systemClock.nowUs() - startUs) / 1000;
       return cluster.lend(signal);
     },
     creationMs: () => creationMs ?? 0,
     dispose,
   };
+}
+
+/** What a cluster gets only when it is created. */
+function featuresFor({ provider }: Plan, context: ProviderContext): readonly string[] {
+  const { namespace, applied = [], released = [], clientImages = [] } = context;
+  const policies = [...applied, ...released].filter(({ kind }) => kind === 'NetworkPolicy');
+  const shape = JSON.stringify([namespace, provider.zones, provider.nodeImage]);
+  return [shape, ...provider.loadImages, ...clientImages, ...policies.map(({ kind }) => kind)];
+}
+
+/** @throws InfrastructureError if the next run would meet anything of the previous one */
+async function lendAgain(
+  cluster: KindProvider,
+  previous: ProviderContext,
+  { needs, signal }: ProviderContext,
+): Promise<Provider> {
+  const { lastingChange } = await import('../../provider/kind/reuse.ts');
+  const change = lastingChange({ ...previous, runsCommands: false });
+  if (change) throw new InfrastructureError(`the previous run ${change}`);
+  const lent = await cluster.lend(signal);
+  try {
+    // Emptying spares the cluster's own objects, even if a set-up has overwritten them.
+    for (const {
+      kind,
+      metadata: { name },
+    } of previous.applied ?? []) {
+      const isSame = (one: KubeObject): boolean => one.kind === kind && one.metadata.name === name;
+      if (!needs?.objects?.some(isSame) && (await lent.list(kind, null, signal)).some(isSame))
+        throw new InfrastructureError(`the previous run changed ${kind} ${name}`);
+    }
+    return lent;
+  } catch (error) {
+    await lent.dispose();
+    throw error;
+  }
 }

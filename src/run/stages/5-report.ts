@@ -1,7 +1,6 @@
 import { describeError, UsageError } from '../../model/errors.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { type Patch, patchFor } from '../../patch/patch.ts';
-import { verifyPatch } from '../../patch/verify.ts';
 import type { ProviderEnvironment } from '../../provider/provider.ts';
 import { hideChartSecrets } from '../../redact/chart-secrets.ts';
 import { redactError } from '../../redact/redact.ts';
@@ -73,12 +72,12 @@ export async function reportRun(
     ...(patch && { patch }),
   };
   let report = await publish(input);
-  if (options.runPatched && patch && report.verdict === 'fail') {
+  if (options.verifyPatch && patch && report.verdict === 'fail') {
     progress.say('verify-fix: running again on a patched copy');
-    const found = await verifyPatch(options.plan, patch, options.runPatched, options.signal);
+    const found = await options.verifyPatch(patch, report);
     const verification = { ...found, reasons: found.reasons.map(records.redact) };
     report = await writeReport(input, { ...report, patch: { ...patch.report, verification } });
-  } else if (options.runPatched) progress.say('verify-fix: there is no patch to verify');
+  } else if (options.verifyPatch) progress.say('verify-fix: there is no patch to verify');
   return {
     report,
     reportDir: folder.path,

@@ -12,6 +12,7 @@ import { isPlain } from '../../kube/resolved/value.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { votesNeeded } from '../../model/server-facts.ts';
+import { signOfLogin } from '../../model/text/password-names.ts';
 import { meantDirective } from './directive-names.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
 import type { Directive } from './settings.ts';
@@ -170,11 +171,7 @@ export function getsNoPassword(container: Container): boolean {
     ...mounts.flatMap(({ name, path, subPath }) => [name, path, subPath]),
   ];
   const hasHiddenValue = [...variables.values()].some(({ from, value }) => from && !isPlain(value));
-  return (
-    unknownSources.length === 0 &&
-    !hasHiddenValue &&
-    !/pass|pwd|auth|secret|cred|@/i.test(given.join(' '))
-  );
+  return unknownSources.length === 0 && !hasHiddenValue && !signOfLogin.test(given.join(' '));
 }
 
 export interface RoleRule {

@@ -4,6 +4,7 @@ import type { Origin } from '../../kube/resolved/origin.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 import type { PasswordFacts, StartFacts } from '../../model/server-facts.ts';
+import { sensitiveFlag } from '../../model/text/password-names.ts';
 import { meantDirective } from './directive-names.ts';
 import { isPlainImage } from './images.ts';
 import type { Server } from './server.ts';
@@ -107,7 +108,6 @@ export function startFacts(server: Server): StartFacts | null {
   };
 }
 
-const sensitiveFlag = /pas|pw|auth|user|secret|token|sentinel|rename|module/i;
 const onlyVariable = /^\$(\w+|@|\{\w+\}|\(\w+\))$/;
 
 /** Whether no word can be a secret, or break out of the line that it is shown in. */

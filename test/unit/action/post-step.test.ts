@@ -66,6 +66,13 @@ test('ends what a killed run left, and the journal with it', async () => {
   expect(runner.log()).toContain('undid embedded-node node-0');
 });
 
+test("finds the journal that a required check's runs share", async () => {
+  savedByMain({ runId: 'rlater001', sharedId: runId });
+  await journalOfKilledRun(undoOfLeft());
+  expect(await postStep(until)).toBe('success');
+  expect([isAlive(identity), existsSync(path())]).toEqual([false, false]);
+});
+
 test('what is gone already is no failure, also the second time', async () => {
   savedByMain();
   await journalOfKilledRun(undoOfLeft());

@@ -5,12 +5,13 @@ import { vi } from 'vitest';
 import { changeStep } from '../../../src/action/change-step.ts';
 import { beginComment, endComment } from '../../../src/action/comment.ts';
 import { readInputs } from '../../../src/action/inputs.ts';
-import type { RunKind } from '../../../src/change/context.ts';
+import { stepContext } from '../../../src/action/run-step.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Report } from '../../../src/model/report.ts';
+import type { Order } from '../../../src/run/jobs/job.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
-import type { NewImages } from '../../../src/source/upgrade/new-images.ts';
+import { kindOf, runnerWith, writeEvents } from '../run/jobs/scripted-jobs.ts';
 import { reportOf } from './report.ts';
 import { openRunner } from './runner.ts';
 
@@ -67,24 +68,21 @@ export async function pullRequest(before: Files, changes: Files, options: Option
   const runs: Plan[] = [];
   const installs: Plan[] = [];
   const newImages: [string, readonly string[]][] = [];
-  const run = async (one: Plan, kind: RunKind, _fresh?: unknown, brought?: NewImages) => {
-    newImages.push(...(brought?.brought ?? []));
-    const ran = {
-      report: reportOf(),
-      failure: null,
-      reportDir: one.reportDir,
-      events: () => options.events ?? [],
-    };
+  const run = async (order: Order) => {
+    const [one, kind] = [order.plan, kindOf(order)];
+    newImages.push(...(order.newImages?.brought ?? []));
+    writeEvents(one.reportDir, options.events ?? []);
+    const ran = { report: reportOf() };
     if (kind === 'control') return ran;
     if (kind === 'routes') {
       const none: RunEvent[] = [{ atUs: 0, kind: 'routes', faultId: null, clients: [] }];
       const events = options.installs?.[installs.length] ?? none;
       installs.push(one);
-      return { ...ran, events: () => events };
+      writeEvents(one.reportDir, events);
+      return ran;
     }
     const report = options.reports?.[runs.length] ?? reportOf();
     runs.push(one);
-    mkdirSync(one.reportDir, { recursive: true });
     return { ...ran, report, failure: (kind === 'upgrade' && options.failure) || null };
   };
   const cwd = process.cwd();
@@ -94,7 +92,10 @@ export async function pullRequest(before: Files, changes: Files, options: Option
     const plan = await planFrom(inputs.planPath, inputs.source, 'kind');
     const { signal } = new AbortController();
     beginComment();
-    const outcome = await changeStep(inputs.base ?? '', plan, inputs, signal, { run });
+    const outcome = await changeStep(inputs.base ?? '', plan, inputs, signal, {
+      ...stepContext(signal),
+      runner: runnerWith(1, run),
+    });
     const faults = runs.map((one) => one.faults.name);
     endComment(outcome);
     const { 'comment-file': _, ...outputs } = runner.values('GITHUB_OUTPUT');

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { predictedCauses, reviewUpgrade } from '../../../src/change/steps/waivers.ts';
+import { applyWaivers, predictedCauses } from '../../../src/change/steps/waivers.ts';
 import { compose } from '../../../src/checker/compose.ts';
 import { releaseRules } from '../../../src/lint/rules/release.ts';
 import { upgradeRules } from '../../../src/lint/rules/upgrade.ts';
@@ -134,7 +134,7 @@ describe('a waiver', () => {
   test('accepts missing data, but no consistency violation', () => {
     const sure: Finding = { ...emptied, contradiction: 'sure' };
     const review = (remaining: Finding[]) =>
-      reviewUpgrade(reportWith(sure), {
+      applyWaivers(reportWith(sure), {
         waivers: [{ id: 'data-kept', reason: 'agreed' }],
         untestable: [],
         withLossAllowed: () => remaining,

@@ -1,16 +1,17 @@
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { checkAgainstRef } from '../../../src/change/against-ref.ts';
 import { writeChangePage } from '../../../src/change/change-page.ts';
 import { changeLines } from '../../../src/change/result-text.ts';
-import { reviewUpgrade } from '../../../src/change/steps/waivers.ts';
+import { applyWaivers } from '../../../src/change/steps/waivers.ts';
 import { freshInstall } from '../../../src/checker/structure/fresh-install.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 import { releasedFiles, shapeOf } from '../cli/released-fixture.ts';
+import { calmContext, kindOf, runnerWith, writeEvents } from '../run/jobs/scripted-jobs.ts';
 
 /** Goal: the check blames only the change, whichever run ends first, and leaves one page with its answer. */
 
@@ -37,10 +38,16 @@ function outcome(...failures) {
 }
 
 /** @param outcomes by the kind of run, in order; further runs pass */
-async function check(outcomes, { jobs = 1, values = {}, first = 'beside', installed = {} } = {}) {
-  const kinds = [];
+async function check(
+  outcomes,
+  { jobs = 1, values = {}, first = 'beside', installed = {}, leftovers = [] } = {},
+) {
+  const [kinds, places, work] = [[], [], process.cwd()];
   const ended = { beside: Promise.withResolvers(), 'fresh-install': Promise.withResolvers() };
-  async function run(plan, kind, _fresh, _images, onFirstFault) {
+  async function run(order, { onFirstFault, launch }) {
+    const { plan } = order;
+    const kind = launch ? kindOf(order) : 'beside';
+    places.push([basename(process.cwd()), relative(work, plan.reportDir)]);
     kinds.push(kind);
     const folder = openReportFolder(plan.reportDir);
     onFirstFault?.({ freshInstall: freshInstall([]), ...installed });
@@ -50,14 +57,20 @@ async function check(outcomes, { jobs = 1, values = {}, first = 'beside', instal
     folder.write('report.html', '<body>\n<main>\n<h1>');
     folder.write('summary.md', `## ${report.verdict}`);
     ended[kind]?.resolve();
-    const events = [{ atUs: 0, kind: 'routes', faultId: null, clients: [] }];
-    return { report, failure: null, reportDir: folder.path, events: () => events };
+    writeEvents(folder.path, [{ kind: 'routes', faultId: null, clients: [] }]);
+    return { report };
   }
   const said = [];
-  const runner = { say: (text) => said.push(text), run, runBeside: (plan) => run(plan, 'beside') };
+  const runner = { ...runnerWith(2, run), close: async () => leftovers };
+  const running = { ...calmContext, progress: { say: (text) => said.push(text) }, runner };
   const source = { ...emptySource, values: { manifests: 'redis.yaml', ...values } };
   const request = { base: '../base', planPath: null, source, failOn: 'failure', jobs };
-  return { ...(await checkAgainstRef(request, runner, new AbortController().signal)), kinds, said };
+  return {
+    ...(await checkAgainstRef(request, running, new AbortController().signal)),
+    kinds,
+    places,
+    said,
+  };
 }
 
 const lostRoute = (name) => ({
@@ -67,6 +80,26 @@ const lostRoute = (name) => ({
 });
 const old = lostRoute('web');
 const unapplied = { id: 'settings-applied' };
+
+test("the base's run reads the base's folder in this process, and reports into the head's", async () => {
+  const result = await check({ 'fresh-install': [outcome(old)] }, { jobs: 2 });
+  expect(result.kinds).toEqual(['fresh-install', 'beside', 'control']);
+  expect(result.places).toEqual([
+    ['work', 'report'],
+    ['work', 'report/upgrade'],
+    ['base', 'report/base'],
+  ]);
+});
+
+test('a cluster that cannot be deleted turns a pass into an error, and leaves a failure', async () => {
+  const options = { leftovers: ['cannot clean up'] };
+  expect(await check({}, options)).toMatchObject({
+    verdict: 'error',
+    blocks: true,
+    reason: 'cannot clean up',
+  });
+  expect((await check({ upgrade: [outcome(unapplied)] }, options)).verdict).toBe('fail');
+});
 
 describe('a fresh install that fails', () => {
   test('for a defect of the base goes on to the upgrade, and is no plain pass', async () => {
@@ -152,7 +185,7 @@ describe('a fresh install that fails', () => {
       outcome({ id: 'counter-continuity', cause: { id: 'x' }, contradiction: 'sure' }),
     );
     const verdictWith = (remaining) =>
-      reviewUpgrade(report, {
+      applyWaivers(report, {
         waivers: [],
         untestable: [],
         oldFailures: report.checks,
@@ -167,7 +200,9 @@ describe.each(['beside', 'fresh-install'])('two jobs, of which %s ends first', (
   test('the early upgrade decides, and is not made again', async () => {
     const result = await check({ beside: [outcome(unapplied)] }, options);
     expect(result).toMatchObject({ upgradeVerdict: 'fail', kinds: ['fresh-install', 'beside'] });
-    expect(result.said.join()).toMatch(/because the set-up changes: .*hz.*run 1 of 2.*run 2 of 2/);
+    expect(result.said.join()).toMatch(
+      /because the set-up changes: .*hz.*run 1 of about 2.*run 2 of about 2/,
+    );
   });
 
   test('a failed fresh install discards the upgrade', async () => {

@@ -12,6 +12,7 @@ import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 import { client, tried } from '../checker/applications/tried-routes.ts';
 import { releasedFiles, shapeOf } from '../cli/released-fixture.ts';
+import { calmContext, runnerWith } from '../run/jobs/scripted-jobs.ts';
 
 /**
  * Goal: `fix --base` objects to each cure by removal before any run, and answers by its runs otherwise.
@@ -54,55 +55,52 @@ function outcome(failed = {}, more = {}) {
 const [red, green] = [outcome({ 'counter-continuity': 'master-restarted-empty' }), outcome()];
 
 /** Expects exactly as many runs as there are outcomes. */
-async function judge(outcomes = [], { accepted = [], values = {} } = {}) {
+async function judge(outcomes = [], { accepted = [], values = {}, leftovers = [] } = {}) {
   const plans = [];
-  const runner = {
-    say() {},
-    async run(plan, kind) {
-      const {
-        servers = [],
-        clients = [],
-        events = [],
-        foundLogin,
-        ...given
-      } = outcomes[plans.length] ?? expect.unreachable('one run too many');
-      plans.push(plan);
-      const report = reportOf({
-        ...given,
-        plan: { ...plan, setup: { ...plan.setup, foundLogin } },
-        run: { ...reportOf().run, seed: plan.seed },
-      });
-      const folder = openReportFolder(plan.reportDir);
-      const all = [
-        { kind: 'server-settings', stage: 'installed', servers },
-        tried(clients),
-        ...events,
-      ];
-      folder.write(
-        'events.ndjson',
-        all.map((one) => `${JSON.stringify({ atUs: 1, ...one })}\n`).join(''),
-      );
-      report.evidence = digestEvidence(folder.path, report);
-      folder.write('report.json', JSON.stringify(report));
-      folder.write('report.html', '<main>');
-      if (report.verdict === 'fail' && kind === 'control') {
-        const inputs = inputsOf(plan, await objectsOf(plan, { namespace: 'default' }, {}));
-        saveFailedRun(resolve('../state'), folder.path, { inputs, reported: [] });
-      }
-      return { report, failure: null, reportDir: folder.path, events: () => [] };
-    },
-  };
+  const runner = runnerWith(1, async ({ plan }) => {
+    const {
+      servers = [],
+      clients = [],
+      events = [],
+      foundLogin,
+      ...given
+    } = outcomes[plans.length] ?? expect.unreachable('one run too many');
+    plans.push(plan);
+    const report = reportOf({
+      ...given,
+      plan: { ...plan, setup: { ...plan.setup, foundLogin } },
+      run: { ...reportOf().run, seed: plan.seed },
+    });
+    const folder = openReportFolder(plan.reportDir);
+    const all = [
+      { kind: 'server-settings', stage: 'installed', servers },
+      tried(clients),
+      ...events,
+    ];
+    folder.write(
+      'events.ndjson',
+      all.map((one) => `${JSON.stringify({ atUs: 1, ...one })}\n`).join(''),
+    );
+    report.evidence = digestEvidence(folder.path, report);
+    folder.write('report.json', JSON.stringify(report));
+    folder.write('report.html', '<main>');
+    if (report.verdict === 'fail' && plan.reportDir.endsWith('/before')) {
+      const inputs = inputsOf(plan, await objectsOf(plan, { namespace: 'default' }, {}));
+      saveFailedRun(resolve('../state'), folder.path, { inputs, reported: [] });
+    }
+    return { report };
+  });
   const request = {
     base: '../base',
     planPath: 'plan.yaml',
     source: { ...emptySource, values: { provider: 'kind', ...values } },
     accepted,
   };
-  const result = await judgeEdits(
-    request,
-    { stateDir: resolve('../state'), signal: new AbortController().signal },
-    runner,
-  );
+  const result = await judgeEdits(request, {
+    ...calmContext,
+    stateDir: resolve('../state'),
+    runner: { ...runner, close: async () => leftovers },
+  });
   expect(plans).toHaveLength(outcomes.length);
   return { ...result, plans, names: result.objections.map(({ name }) => name) };
 }
@@ -266,6 +264,11 @@ describe('the answer', () => {
     expect(readFileSync(page, 'utf8')).toMatch(
       /NOT CURED.*master-restarted-empty.*"after\/brief.md"/s,
     );
+  });
+
+  test('is an error if the cluster cannot be deleted', async () => {
+    const result = await judge([red, green, green], { leftovers: ['cannot clean up'] });
+    expect(result).toMatchObject({ verdict: 'error', reason: 'cannot clean up' });
   });
 
   test('the rollout gets the login that the fresh install found', async () => {

@@ -3,7 +3,6 @@ import { conclude } from '../../../src/fix/conclude.ts';
 import { reviewRollout } from '../../../src/fix/rollout.ts';
 import { runRounds } from '../../../src/fix/rounds.ts';
 import { confirmSetting, reviewOtherSettings } from '../../../src/fix/settings.ts';
-import type { RunPlan, Trial } from '../../../src/fix/trial.ts';
 import type { ServerSettings } from '../../../src/model/event/settings.ts';
 import { stepsOf } from '../../../src/model/fault-step.ts';
 import type { Report } from '../../../src/model/report.ts';
@@ -11,6 +10,7 @@ import type { ServerFacts } from '../../../src/model/server-facts.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
 import type { MadeChange } from '../../../src/patch/ports.ts';
 import { type SettingGoal, variableMark } from '../../../src/remedy/goal.ts';
+import type { RunPlan, Trial } from '../../../src/trials/trial.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 
 type Outcome = Partial<Report> & Partial<Pick<Trial, 'servers'>>;

@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { UsageError } from '../../../src/model/errors.ts';
-import { requireVerifiable, verifyPatch } from '../../../src/patch/verify.ts';
 import { patchLines, patchMarkdown } from '../../../src/report/text/fix-text.ts';
+import { verifyingFix } from '../../../src/trials/verify-fix.ts';
+import { findingOf, reportOf } from '../action/report.ts';
 import { manifestText } from '../lint/build.ts';
 import { failedFor, patchedRepository } from './repository.ts';
 
@@ -262,6 +263,12 @@ describe('a patch that leaves a cause', () => {
 
 describe('--verify-fix', () => {
   const { signal } = new AbortController();
+  const checked = (more = {}) => [findingOf({ id: 'data-kept', ...more })];
+  const failed = reportOf({ verdict: 'fail', checks: checked({ verdict: 'fail' }) });
+  const verifyPatch = (plan, patch, second) =>
+    verifyingFix(
+      (own, { verifyPatch: verify, read }) => verify?.(patch, failed) ?? second(own, read),
+    )(plan, { signal });
   async function failedRun() {
     const text = joined(config('appendonly no'), workload());
     const { plan, patch } = await patchedRepository({ 'a.yaml': text }, notPersisted);
@@ -277,21 +284,19 @@ describe('--verify-fix', () => {
     'runs the same plan on the patched objects, and reports %s',
     async (verdict, text) => {
       const { plan, patch } = await failedRun();
-      const verification = await verifyPatch(
-        plan,
-        patch,
-        async (second, read) => {
-          expect(second).toEqual({ ...plan, reportDir: join(plan.reportDir, 'verify-fix') });
-          const objects = read.get(plan.setup.manifests ?? '')?.objects ?? [];
-          expect(objects.map(({ data }) => data)).toEqual([
-            undefined,
-            { 'redis.conf': 'appendonly yes\n' },
-            undefined,
-          ]);
-          return { report: { verdict, reasons: ['why'] }, failure: null };
-        },
-        signal,
-      );
+      const verification = await verifyPatch(plan, patch, async (second, read) => {
+        expect(second).toEqual({ ...plan, reportDir: join(plan.reportDir, 'verify-fix') });
+        const objects = read.get(plan.setup.manifests ?? '')?.objects ?? [];
+        expect(objects.map(({ data }) => data)).toEqual([
+          undefined,
+          { 'redis.conf': 'appendonly yes\n' },
+          undefined,
+        ]);
+        return {
+          report: reportOf({ verdict, reasons: ['why'], checks: checked() }),
+          failure: null,
+        };
+      });
       expect(verification).toEqual({ verdict, reasons: ['why'], reportDir: 'verify-fix' });
       const report = { ...patch.report, verification };
       expect(patchLines(report, 'report').join('\n')).toContain(text);
@@ -299,10 +304,23 @@ describe('--verify-fix', () => {
     },
   );
 
+  test.each([
+    ['lacks the failed check', [], 'inconclusive', 'did not check it'],
+    ['excuses it', checked({ verdict: 'fail', expectedRed: true }), 'fail', "the plan's claims"],
+    ['still loses data', checked({ dataLoss: 'allowed' }), 'inconclusive', 'still missing'],
+  ])('refuses a pass that %s', async (_, checks, verdict, why) => {
+    const { plan, patch } = await failedRun();
+    const second = async () => ({ report: reportOf({ verdict: 'pass', checks }), failure: null });
+    expect(await verifyPatch(plan, patch, second)).toMatchObject({
+      verdict,
+      reasons: [expect.stringContaining(why)],
+    });
+  });
+
   test('a second run that cannot start is an error of the verification alone', async () => {
     const { plan, patch } = await failedRun();
     const refuse = () => Promise.reject(new UsageError('no cluster'));
-    expect(await verifyPatch(plan, patch, refuse, signal)).toEqual({
+    expect(await verifyPatch(plan, patch, refuse)).toEqual({
       verdict: 'error',
       reasons: ['no cluster'],
     });
@@ -310,7 +328,7 @@ describe('--verify-fix', () => {
 
   test('is refused with --keep', async () => {
     const { plan } = await failedRun();
-    expect(() => requireVerifiable({ ...plan, keep: 'on-failure' })).toThrow('needs keep never');
+    await expect(verifyPatch({ ...plan, keep: 'on-failure' })).rejects.toThrow('needs keep never');
   });
 });
 

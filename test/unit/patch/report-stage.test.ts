@@ -12,6 +12,7 @@ import { launch } from '../../../src/run/launch.ts';
 import type { RunOptions } from '../../../src/run/run-options.ts';
 import { judgeRun } from '../../../src/run/stages/3-judge.ts';
 import { reportRun } from '../../../src/run/stages/5-report.ts';
+import { verifyingFix } from '../../../src/trials/verify-fix.ts';
 import { patchedRepository } from './repository.ts';
 
 const name = 'masterauth-missing';
@@ -47,24 +48,25 @@ test('a failed run writes its patch and the result of the second run, and keeps 
     where: { namespace: 'ns', clusterScoped: 'allow' },
     openProvider: noProvider,
     patchLint,
-    runPatched: (second, read) =>
-      launch(second, {
-        runId: 'rsecond',
-        stateDir: root,
-        progress,
-        signal,
-        read,
-        keepsV8Flags: true,
-        openProvider: (_name, _plan, _run, { applied }) => {
-          deployed = JSON.stringify(applied);
-          return noProvider();
-        },
-      }),
   };
   const execution = { plan, setup, journal: null, provider: null, chosen: null, failure: null };
   const judgement = judgeRun(execution, records);
   const ended = { ...execution, environment: null, judgement, leftovers: [] };
-  const { report, failure } = await reportRun(options, ended, records, signal);
+  const recordedFirst = (own, given) =>
+    given.verifyPatch
+      ? reportRun({ ...options, verifyPatch: given.verifyPatch }, ended, records, signal)
+      : launch(own, given);
+  const { report, failure } = await verifyingFix(recordedFirst)(plan, {
+    runId: 'rfirst',
+    stateDir: root,
+    progress,
+    signal,
+    keepsV8Flags: true,
+    openProvider: (_name, _plan, _run, { applied }) => {
+      deployed = JSON.stringify(applied);
+      return noProvider();
+    },
+  });
 
   expect([report.verdict, failure]).toEqual(['fail', null]);
   expect(deployed).toContain('"--masterauth","$(REDIS_PASSWORD)"');

@@ -2,7 +2,7 @@ import { timelinesOf } from '../../../checker/applications/workloads/timeline.ts
 import type { IndexedFault, RunIndex } from '../../../checker/run-index.ts';
 import { definiteViolations, hidesState } from '../../../checker/structure/judgement.ts';
 import { runsOf, violationSpans } from '../../../checker/structure/violation-spans.ts';
-import type { CheckId, Finding } from '../../../model/verdict/finding.ts';
+import { type CheckId, type Finding, isFailure } from '../../../model/verdict/finding.ts';
 import { violationText } from '../../../topology/violation-text/violation-text.ts';
 import type { LaneStretch } from './lanes.ts';
 import { probeLanesOf } from './probe-lanes.ts';
@@ -18,9 +18,7 @@ export interface Failures {
 
 /** The failures after one fault, and those of the whole run, which may be its effect too. */
 export function failuresOf(run: RunIndex, faultId: string, findings: readonly Finding[]): Failures {
-  const failed = findings.filter(
-    (one) => one.verdict === 'fail' && !one.expectedRed && (one.faultId ?? faultId) === faultId,
-  );
+  const failed = findings.filter((one) => isFailure(one) && (one.faultId ?? faultId) === faultId);
   const checks = [...new Set(failed.map(({ id }) => id))];
   const fault = run.faults.find(({ id }) => id === faultId);
   if (!fault || checks.length === 0) return { checks, lanes: new Map(), lasting: [] };

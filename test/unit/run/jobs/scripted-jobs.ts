@@ -44,6 +44,19 @@ export function runnerWith(
   return runnerOn(jobs, () => job, surroundings);
 }
 
+/** What a run of the required check is for. */
+export function kindOf({ plan, triesRoutes, freshInstall }: Order): string {
+  if (triesRoutes) return 'routes';
+  if (freshInstall) return 'upgrade';
+  return /^base(-restart)?$/.test(basename(plan.reportDir)) ? 'control' : 'fresh-install';
+}
+
+export function writeEvents(reportDir: string, events: readonly object[]): void {
+  mkdirSync(reportDir, { recursive: true });
+  const lines = events.map((one) => `${JSON.stringify({ atUs: 0, ...one })}\n`);
+  writeFileSync(join(reportDir, 'events.ndjson'), lines.join(''));
+}
+
 /** Lets everything happen that waits for no timer. */
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 

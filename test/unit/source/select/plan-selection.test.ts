@@ -6,7 +6,6 @@ import { lintText } from '../../../../src/lint/text.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { remarksOfKind } from '../../../../src/model/remark.ts';
-import { verifyPatch } from '../../../../src/patch/verify.ts';
 import { readPlanOptions } from '../../../../src/plan/plan-source.ts';
 import { systemClock } from '../../../../src/platform/clock.ts';
 import type { RunContext } from '../../../../src/run/context.ts';
@@ -15,6 +14,7 @@ import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
 import { planFrom } from '../../../../src/source/plan-from.ts';
 import { prepareSteps } from '../../../../src/source/prepare-steps.ts';
 import { objectsOf } from '../../../../src/source/source.ts';
+import { verifyPatch } from '../../../../src/trials/verify-fix.ts';
 import { folderOf } from '../../kube/manifest-files.ts';
 import {
   namesOf,

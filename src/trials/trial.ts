@@ -1,30 +1,33 @@
-import { reasonsOf } from '../checker/compose.ts';
-import type { FreshInstallEvent, ServerSettings } from '../model/event/settings.ts';
+import { reasonsOf, verdictWithout } from '../checker/compose.ts';
+import type { ServerSettings } from '../model/event/settings.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
 import type { ReportedSettings } from '../model/setting-rules.ts';
-import type { Finding } from '../model/verdict/finding.ts';
+import { type Finding, isFailure } from '../model/verdict/finding.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import type { Risk } from '../patch/migration/risks.ts';
-import type { TakenOver } from './result.ts';
+import type { Order } from '../run/jobs/job.ts';
 
-/** One finished run of `fix`. */
+/** One finished run of a command that makes several. */
 export interface Trial {
   readonly name: string;
   readonly reportDir: string;
   readonly report: Report;
+  /** The error that ended the run early, or null. */
+  readonly failure: unknown;
   /** What lint's rules were applied to. */
   readonly reported: readonly ReportedSettings[];
   /** All settings before the first fault. */
   readonly servers: readonly ServerSettings[];
-  readonly takenOver?: TakenOver;
+  readonly takenOver?: Omit<Report['run'], 'wallMs'>;
 }
 
-export interface RunHead {
+export interface RunHead extends Pick<Order, 'freshInstall' | 'newImages' | 'triesRoutes'> {
   readonly name: string;
+  /** Completes "testing". */
   readonly purpose: string;
-  /** For an upgrade: what a fresh install of its new set-up showed. */
-  readonly freshInstall?: FreshInstallEvent;
+  /** The report goes into the command's own folder, and not into the subfolder `name`. */
+  readonly isMain?: boolean;
 }
 
 export type RunPlan = (head: RunHead, plan: Plan) => Promise<Trial>;
@@ -53,10 +56,14 @@ export function reviewWithObjection(verdict: Verdict, reason: string): Review {
   return { objections: [{ verdict, reason }] };
 }
 
+export function worstOf({ objections = [] }: Review): Objection | undefined {
+  return objections.find(({ verdict }) => verdict === 'fail') ?? objections[0];
+}
+
 export type Reported = Pick<Trial, 'report'>;
 
 export function failuresOf({ report }: Reported): readonly Finding[] {
-  return report.checks.filter(({ verdict, expectedRed }) => verdict === 'fail' && !expectedRed);
+  return report.checks.filter(isFailure);
 }
 
 export function hasStarted(trial: Reported): boolean {
@@ -70,10 +77,7 @@ export function withoutFindings<T extends Reported>(trial: T, findings: readonly
   const { report } = trial;
   if (report.verdict !== 'fail' || findings.length === 0) return trial;
   const checks = report.checks.filter((check) => !findings.includes(check));
-  const [worst] = ['fail', 'inconclusive'].flatMap((verdict) =>
-    checks.filter((check) => check.verdict === verdict && !check.expectedRed),
-  );
-  const verdict = worst?.verdict ?? (report.leftovers ? 'error' : 'pass');
+  const verdict = verdictWithout(report, findings);
   const reasons = [...reasonsOf(checks), ...(report.leftovers ?? [])];
   return { ...trial, report: { ...report, checks, verdict, reasons } };
 }

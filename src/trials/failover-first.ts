@@ -1,4 +1,6 @@
 /** In production the master has moved, so a rollout is tested after a failover where there can be one. */
+
+import type { FreshInstallEvent } from '../model/event/settings.ts';
 import { defaultFault } from '../model/fault.ts';
 import { faultId } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
@@ -6,6 +8,7 @@ import type { Report } from '../model/report.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import { withFailoverFirst } from '../run/suite/choice.ts';
+import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 import { failuresOf, type Reported, type Trial, withoutFindings } from './trial.ts';
 
 export function hasManagedFailover({ environment }: Report): boolean {
@@ -14,6 +17,27 @@ export function hasManagedFailover({ environment }: Report): boolean {
 
 export function canFailOver({ servers, report }: Trial): boolean {
   return hasManagedFailover(report) && servers.some(({ role }) => role === 'replica');
+}
+
+export interface EarlierRuns {
+  /** A run of the old files. */
+  readonly before?: Trial | undefined;
+  /** The fresh install of the new files: its report once it has ended, and its servers. */
+  readonly fresh?: Report;
+  readonly freshInstall?: FreshInstallEvent;
+}
+
+/** Decides by the best evidence at hand. */
+export function startsAfterFailover(upgrade: PlannedUpgrade, runs: EarlierRuns): boolean {
+  const { before, fresh, freshInstall } = runs;
+  if (before) return canFailOver(before) && !staysBrokenAfterFailover(before);
+  if (upgrade.canFailOver !== null) return upgrade.canFailOver;
+  // Where scripts hide the base's topology, the head's is the best guess.
+  if (fresh)
+    return hasManagedFailover(fresh) && fresh.faults.some(({ mode }) => mode === 'promoted');
+  return (freshInstall?.servers ?? []).some(
+    ({ role, settings }) => role === 'sentinel' || settings['cluster-enabled'] === 'yes',
+  );
 }
 
 /** No rollout can follow a failover from which the set-up does not recover. */

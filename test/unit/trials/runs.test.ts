@@ -2,8 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { upgradeHead } from '../../../src/fix/rollout.ts';
-import { type NextRun, runsOn } from '../../../src/fix/runs.ts';
+import { type NextRun, openRuns } from '../../../src/trials/runs.ts';
 import {
   calmContext,
   failed,
@@ -14,15 +13,15 @@ import {
 } from '../run/jobs/scripted-jobs.ts';
 
 const { plan } = passed;
-const upgrade = upgradeHead(installed.freshInstall);
-const next: NextRun = async ({ freshInstall }) => ({ head: upgradeHead(freshInstall), plan });
+const upgrade = { name: 'upgrade', purpose: '', freshInstall: installed.freshInstall };
+const next: NextRun = ({ freshInstall }) => [{ ...upgrade, freshInstall }, plan];
 
 function roundOn(jobs: number) {
   const folder = mkdtempSync(join(tmpdir(), 'rkc-fix-runs-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const steered = steeredRuns(jobs);
-  const runs = runsOn(steered.runner, folder, calmContext);
-  const round = runs.runAhead({ name: 'round-1', purpose: '' }, plan, next);
+  const runs = openRuns({ folder, expected: 3 }, { ...calmContext, runner: steered.runner });
+  const round = runs.runAhead({ name: 'round-1', purpose: '' }, plan, jobs > 1 ? next : null);
   const verdicts = () => runs.trials.map(({ name, report }) => `${name} ${report.verdict}`);
   return { ...steered, runs, round, verdicts, folders: () => readdirSync(folder) };
 }
@@ -58,7 +57,7 @@ test('the upgrade of an earlier round does not stand for a later patch', async (
   await jobs.end('upgrade');
   await jobs.end('round-1');
   await round;
-  const second = runs.runAhead({ name: 'round-2', purpose: '' }, plan, async () => null);
+  const second = runs.runAhead({ name: 'round-2', purpose: '' }, plan, null);
   await jobs.reachFault('round-2');
   await jobs.end('round-2');
   await second;
@@ -106,10 +105,14 @@ test('each run says how far fix is, and a further round raises the total', async
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const said: string[] = [];
   const { runner, end } = steeredRuns(1);
-  const runs = runsOn(runner, folder, {
-    ...calmContext,
-    progress: { say: (text) => said.push(text) },
-  });
+  const runs = openRuns(
+    { folder, expected: 3 },
+    {
+      runner,
+      ...calmContext,
+      progress: { say: (text) => said.push(text) },
+    },
+  );
   for (const name of ['before', 'round-1', 'round-2', 'upgrade']) {
     const start = name.startsWith('round') ? runs.runAhead : runs.run;
     await Promise.all([start({ name, purpose: '' }, plan, next), end(name)]);

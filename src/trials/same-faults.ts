@@ -13,6 +13,8 @@ import {
   type Trial,
 } from './trial.ts';
 
+type Named = Pick<Trial, 'name' | 'report'>;
+
 /** A run adapts its faults to the set-up: it holds a StatefulSet's pod down, but not a Deployment's. */
 export async function withSameFaults(
   trial: Trial,
@@ -38,7 +40,7 @@ export async function withSameFaults(
 }
 
 /** A patch must not pass by meeting a milder fault, or by taking something out of the checks' sight. */
-export function compareRuns(earlier: Trial, passed: Trial): Review {
+export function compareRuns(earlier: Named, passed: Named): Review {
   const hasFailed = failuresOf(earlier).length > 0;
   const missed = (hasFailed ? missedFaults(earlier, passed) : []).map((fault) =>
     undecided(`${earlier.name} failed with ${fault}, which ${passed.name} did not inject`),
@@ -48,8 +50,8 @@ export function compareRuns(earlier: Trial, passed: Trial): Review {
 }
 
 /** The faults of a run that the later run lacks. Pods and shards may have other names by then. */
-export function missedFaults(earlier: Trial, later: Trial): readonly string[] {
-  const faultsOf = ({ report }: Trial): readonly string[] =>
+function missedFaults(earlier: Named, later: Named): readonly string[] {
+  const faultsOf = ({ report }: Named): readonly string[] =>
     report.faults.map(
       ({ id, name, hold, target: { role } }) =>
         `${firstAttemptOf(id)} (${name} of a ${role === 'slave' ? 'replica' : role}, hold ${hold}, on ${report.environment.provider})`,
@@ -61,7 +63,7 @@ export function missedFaults(earlier: Trial, later: Trial): readonly string[] {
 /** Other subjects, such as channels, may have drawn names. */
 const namedKinds: readonly string[] = ['page', 'workload', 'probe'];
 
-function compareCheck(old: Finding, { name, report }: Trial): Objection | null {
+function compareCheck(old: Finding, { name, report }: Named): Objection | null {
   if (old.expectedRed || old.verdict === 'inconclusive') return null;
   const all = report.checks.filter(
     ({ id, client, probe }) => id === old.id && client === old.client && probe === old.probe,

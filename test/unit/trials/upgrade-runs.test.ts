@@ -2,9 +2,6 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { setAside } from '../../../src/change/steps/upgrade-step.ts';
-import { failuresOf } from '../../../src/fix/trial.ts';
-import { runUpgrade } from '../../../src/fix/upgrade-runs.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import type { FaultName } from '../../../src/model/fault.ts';
 import { faultsText } from '../../../src/model/fault-step.ts';
@@ -12,6 +9,8 @@ import type { Plan } from '../../../src/model/plan.ts';
 import type { Report } from '../../../src/model/report.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
 import type { PlannedUpgrade } from '../../../src/run/upgrade-from-base.ts';
+import { failuresOf } from '../../../src/trials/trial.ts';
+import { runUpgrade } from '../../../src/trials/upgrade-runs.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 
 type Outcome = Report & { readonly failure?: Error };
@@ -50,15 +49,16 @@ async function decide(outcomes: readonly Outcome[], facts: Partial<PlannedUpgrad
     { plan, restart, hidden: undefined, canFailOver: true, affectsServers: true, ...facts },
     {
       fresh: passing,
-      setAside,
+      names: { control: 'base-restart' },
       isAccepted: (ran) => failuresOf(ran).every(({ id }) => id === waived.id),
-      async run({ faults, reportDir }) {
+      async run({ name }, { faults }) {
+        const reportDir = join(root, name);
         const report = outcomes[runs.length] ?? expect.unreachable('one run too many');
         runs.push(
           `${faultsText({ faults, provider: { name: 'kind' } })}${faults.skipsOwnRestart ? ' alone' : ''}`,
         );
         mkdirSync(reportDir);
-        return { report, failure: report.failure ?? null, reportDir };
+        return { name, report, failure: report.failure ?? null, reportDir };
       },
     },
   );
