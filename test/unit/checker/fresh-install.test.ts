@@ -137,6 +137,11 @@ describe('settings-applied', () => {
   const operator = (change) => ({ rollout: { operator: { end: 'ended', ...change } } });
   test.each([
     ['fails for an old value', {}, 'setting-kept'],
+    [
+      'fails although a hook failed later',
+      { more: [{ kind: 'rollout', refusal: 'no' }] },
+      'setting-kept',
+    ],
     ['blames an operator that has finished', operator({}), 'change-ignored'],
     ['is absent if the operator stalled', operator({ end: 'stalled' }), null],
     ['is absent if the operator left the pod', operator({ outdated: ['kv-0'] }), null],
@@ -148,18 +153,27 @@ describe('settings-applied', () => {
       { sides: sidesOf('hz', '1', '3', '2') },
       'pass',
     ],
-  ])('%s', (_, { rollout, reached = ['a', 'b'], sides = sidesOf('hz', '1', '1', '2') }, result) => {
-    const events = [
-      { kind: 'fresh-install', servers: sides.fresh },
-      { kind: 'server-settings', stage: 'installed', servers: sides.base },
-      { kind: 'rollout', faultId: 'f1', refusal: null, ...rollout },
-      { kind: 'server-settings', stage: 'upgraded', servers: sides.upgraded },
-    ];
-    const targets = [{ uid: 'a' }, { uid: 'b' }];
-    const faults = [indexedFault({ targets, confirmed: new Set(reached) })];
-    const finding = settingsFinding({ events, faults }, false);
-    expect(finding && (finding.symptoms?.[0].kind ?? finding.verdict)).toBe(result);
-  });
+  ])(
+    '%s',
+    (_, {
+      rollout,
+      more = [],
+      reached = ['a', 'b'],
+      sides = sidesOf('hz', '1', '1', '2'),
+    }, result) => {
+      const events = [
+        { kind: 'fresh-install', servers: sides.fresh },
+        { kind: 'server-settings', stage: 'installed', servers: sides.base },
+        { kind: 'rollout', faultId: 'f1', refusal: null, ...rollout },
+        ...more,
+        { kind: 'server-settings', stage: 'upgraded', servers: sides.upgraded },
+      ];
+      const targets = [{ uid: 'a' }, { uid: 'b' }];
+      const faults = [indexedFault({ targets, confirmed: new Set(reached) })];
+      const finding = settingsFinding({ events, faults }, false);
+      expect(finding && (finding.symptoms?.[0].kind ?? finding.verdict)).toBe(result);
+    },
+  );
 });
 
 describe('service-keeps-master', () => {
@@ -194,10 +208,11 @@ describe('service-keeps-master', () => {
     ['led nowhere in the base', [], { kv: all }, undefined],
     ['leads nowhere now', master, { kv: [] }, undefined],
     ['gains a replica beside an empty Service', master, { kv: all, rw: [] }, 'fail'],
-  ])('a Service that %s', (_, kv, fresh, verdict) => {
+    ['gains a replica in a cluster', master, { kv: all }, undefined, 'cluster'],
+  ])('a Service that %s', (_, kv, fresh, verdict, topology = 'sentinel') => {
     const finding = masterServiceFinding({
       ...runIndexOf([at(0, freshInstall(eventsOf(fresh)))]),
-      topology: topologyOf('sentinel'),
+      topology: topologyOf(topology),
       faults: [indexedFault({ before: worldAt(eventsOf({ kv }), 0) }), indexedFault({ id: 'f2' })],
     });
     expect(finding?.verdict).toBe(verdict);

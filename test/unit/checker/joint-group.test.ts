@@ -121,6 +121,18 @@ test('a replica that was ready again before the master went excuses no loss', ()
   expect(windowsOf(run)[0]?.fromUs).toBe(us(13.5));
 });
 
+// biome-ignore format: one case in each line
+test.each([
+  ['a replica, and later another with the master', 13.5, first.targets],
+  ['a replica with the master', 8.5, faults.flatMap(({ targets }) => targets)],
+])('if a group takes %s, its loss window begins at %d s', (_, seconds, targets) => {
+  const run = runOf([], {}, 'returned');
+  const steps = [...run.plan.faults.steps, { overlap: true, when: 'gone' }];
+  const plan = { ...run.plan, faults: { ...run.plan.faults, steps } };
+  const group = [{ ...first, targets }, deleted('f2', 1, 15), deleted('f3', 0, 15.05)];
+  expect(windowsOf({ ...run, plan, faults: group }, group[0])[0].fromUs).toBe(us(seconds));
+});
+
 test('each master has one window until the recovery, and none with --loss strict', () => {
   expect(faults.flatMap((fault) => windowsOf(runOf([]), fault))).toMatchObject([
     { node: 'run-0', fromUs: us(8.5), toUs: us(15.1) },
@@ -145,6 +157,7 @@ test("the outage has only the user's budget", () => {
 
 test("the deadline allows for a failed election, unless it is the user's", () => {
   const run = runOf([]);
+  expect(recoveryMs(run, { ...first, traits: {} })).toBe(30_000);
   expect(recoveryMs(run, first)).toBe(35_000 + run.timing.failedElectionMs);
   expect(recoveryMs(runOf([], { greenWithinMs: 9000 }), first)).toBe(9000);
 });

@@ -27,7 +27,7 @@ import {
   us,
 } from './sketch.ts';
 import { client } from './tried-routes.ts';
-import { onLostNode, podB, refused, up, watched, worker } from './workloads/watched.ts';
+import { down, onLostNode, podB, refused, up, watched, worker } from './workloads/watched.ts';
 
 const timed = (id = 1, more = {}) => ({ timing: { id, everyMs: 500, followMs: 0 }, ...more });
 const own = (routes, more = {}) => client(routes, { workload: worker, ...more });
@@ -76,6 +76,13 @@ const beside = (name) => ({ second: { name }, plan: { faults: overlapping } });
 const twoRoutes = { before: [own([timed(), timed(2)])] };
 const twoClients = { before: [own([timed()]), shop([timed(2)])] };
 const annotated = { before: [own([timed()], { reason: 'only reads', isDeployed: true })] };
+const slowReadiness = {
+  run: { allowance: { podMs: 5000 } },
+  steps: [
+    [2, { ...down(2)[1], part: 'sentinel' }],
+    [28, { kind: 'endpoint', service: 'kv', addresses: ['10.0.9.1'] }],
+  ],
+};
 const atPromoted = (pods, role) => server(pods, { pod: 'redis-3', role });
 
 // biome-ignore format: one case in each line
@@ -127,10 +134,18 @@ test.each([
   ['keeps one that hangs while its work resumes', 'pass', [...inTime, ...hangs], resumes()],
   ['is a tool whose connection hangs', 'pass', [...inTime, ...hangs], { before: [own([timed()], { isTool: true })] }],
   ['is late on one of two routes', 'pass route-late', [...late, ...answers(28, { route: 2 })], twoRoutes],
+  ['is late, with a second route that was not observed', 'pass route-late', late, { before: [own([timed(), 'unobserved'])] }],
+  ['waits for a pod to become ready', 'pass', answers(32), slowReadiness],
+  ['waits as long although a replica took over', 'fail', answers(32), { ...slowReadiness, releaseS: 50 }],
 ])('routes-kept: a client that %s gives "%s"', (_, expected, steps, given = {}) => {
   const { findings, exemptions } = routed(steps, given);
   const verdicts = findings.flatMap(({ verdict, risks = [] }) => [verdict, ...risks.map(({ id }) => id)]);
   expect(said(verdicts, exemptions.map(({ type }) => type))).toBe(expected);
+});
+
+test('a late client is reported by a route that counts', () => {
+  const { findings } = routed(late, { before: [own([timed(1, { counts: false }), timed()])] });
+  expect(findings).toMatchObject([{ verdict: 'fail', observed: expect.stringContaining('URL_1') }]);
 });
 
 const repeated = (id, faultId = 'f1') => [{ id, faultId }];

@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest';
+import { exemptClients } from '../../../../src/checker/applications/workloads/exempt-clients.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
 import { check, judge } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
+import { listedBefore, server, us } from './sketch.ts';
 import { backingOff, runs, unready, workerPod } from './workload-pods.ts';
+import { onLostNode, up, watched } from './workloads/watched.ts';
 
 type Step = readonly [second: number, event: EventBody];
 
@@ -188,4 +191,14 @@ test.each([
 ])('the bare text of a reply that the servers counted %i times gives %s', (counted, verdict) => {
   const refusal: Step = [70, { kind: 'workload-refused', ...login, counted, isBare: true }];
   expect(judged([[2, workerPod()], refusal]).verdict).toBe(verdict);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['ended with its node', 17, [2, 45]],
+  ['crashed between two losses of its node', 25, [2, 25, 50]],
+])('a client that boots in 17 s and %s must then run for %i s', (_, neededS, startsS) => {
+  const starts = startsS.map((atS, restarts) => up(atS, restarts, onLostNode));
+  const { run } = watched([...starts, listedBefore(server())], { name: 'node-stop', second: { name: 'node-stop' } });
+  expect(exemptClients(run.events, false)[0].timeline.longestCrashedUs).toBe(us(neededS));
 });

@@ -12,6 +12,8 @@ function judge({
   stalled = 0,
   unlisted = [],
   outageBudgetMs = null,
+  greenWithinMs = 20_000,
+  syncS = 0,
   replicas = 1,
   finding = {},
   faultId = 'f1',
@@ -27,8 +29,10 @@ function judge({
   const pod = { name: 'web-0', uid: 'u', labels: {}, owner, containers: [] };
   const workloads = [{ workload: 'StatefulSet web', pods: Array(replicas).fill(pod) }];
   const run = {
-    plan: { assert: { greenWithinMs: 20_000 }, probes: [{ name: 'cart', outageBudgetMs }] },
+    plan: { assert: { greenWithinMs }, probes: [{ name: 'cart', outageBudgetMs }] },
     stalls: [{ fromUs: 0, toUs: 120e6, share: stalled }],
+    timing: { recoveryMs: 20_000 },
+    allowance: { podMs: 0 },
     coverage: { pods: unlisted },
     history: historyOf(
       attempts(app, 'rejected').map((one, index) => ({ ...request, ...one, id: `a${index}` })),
@@ -40,6 +44,7 @@ function judge({
         atUs: at * 1e6,
         pod: { ...pod, ready: index % 2 === 0 },
       })),
+      { kind: 'transfer', atUs: 80e6, fromUs: (80 - syncS) * 1e6 },
       { kind: 'probe-tries', atUs: 120e6, probe: 'cart', tries: attempts(probe, 'failed') },
       { kind: 'first-step', atUs: 120e6, faultId, fromUs: 20e6, toUs: 100e6, workloads },
     ],
@@ -95,6 +100,9 @@ test.each([
     { unready: [25, 95], probe: [22, 98], outageBudgetMs: 90_000, stalled: 0.6 },
   ],
   ['fail', "the app is out for the probe's budget", { app: [30, 80], outageBudgetMs: 60_000 }],
+  ['fail', 'the deadline is the default', { unready: [30, 80], greenWithinMs: null }],
+  ['pass', 'a sync extends the default', { unready: [30, 80], greenWithinMs: null, syncS: 40 }],
+  ['fail', 'a sync exceeds --green-within', { unready: [30, 80], syncS: 40 }],
 ])('a long downtime gives %s when %s', (verdict, _, options) => {
   expect(judge(options).verdict).toBe(verdict);
 });

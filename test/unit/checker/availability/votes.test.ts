@@ -78,6 +78,7 @@ test('a cluster of two masters replaces none, one of three does', () => {
     );
   };
   expect(of(2)).toContain('2 of the 2 masters, and 1 was left; a cluster needs three');
+  expect(of(1)).toBeNull();
   expect(of(3)).toBeNull();
 });
 
@@ -94,6 +95,8 @@ test('a failover is impossible only if every Sentinel reports that no replica ca
   };
   const barred = { ...known, barred: true } as const;
   expect(impossible({ replicas: [barred, barred] })).toBe(true);
+  expect(impossible({ name: 'other', replicas: [barred, barred] })).toBe(false);
+  expect(impossible({ replicas: [barred, { ...known, flags: ['slave', 's_down'] }] })).toBe(false);
   expect(impossible({ replicas: [] })).toBe(false);
   expect(impossible({ replicas: [barred, known] })).toBe(false);
   expect(impossible({ quorum: 3 })).toBe(true);
@@ -123,4 +126,12 @@ test('a lost replica costs no vote, nor does a master outside of cluster mode', 
     { ...victim, nodeId: null },
   ] as const;
   expect(tooFewMasters(indexedFault({ expectation, targets }))).toBeNull();
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['blackhole', true],
+  ['maxmemory', false],
+])("%s costs the vote of the Sentinel in the master's pod: %s", (name, isLost) => {
+  expect(after({ quorum: 3 }, name) !== null).toBe(isLost);
 });

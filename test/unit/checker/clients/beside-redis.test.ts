@@ -293,3 +293,19 @@ describe('a consumer that pauses for 12 s in the first of two faults', () => {
     expect(/stopped consuming beyond the budget$/.test(own.headline)).toBe(verdicts[0] === 'fail');
   });
 });
+
+// biome-ignore format: one case in each line
+test.each([
+  ['in the first attempt is decided by the repeat', [10, 18], 'pass', undefined],
+  ['in the repeat is not decided by its writes', [30, 38], 'inconclusive', 'stall'],
+  ['before its last job leaves data in doubt', [50, 61], 'inconclusive', 'ambiguous'],
+])('a consumer that a stall holds up %s', (_, [from, to], verdict, doubt) => {
+  const { events, operations } = loadOf({ hit: [] });
+  const jobs = operations
+    .map(({ id, startUs }) => [id, 61_000 - (startUs >= from * 1e6 ? Math.max(startUs, to * 1e6) : startUs) / 1000])
+    .filter(([, agoMs]) => agoMs > 0);
+  const deliveries = at(61_000, { kind: 'deliveries', instance: 'a', first: 0, jobs, idleMs: 10_000 });
+  const run = { plan: { ...asked, load: { ...asked.load, workload: 'queue' } }, ...stallFrom(from, to) };
+  const own = judged({ faults: twoFaults('f1.2'), run, redis: frozen(from, from + 4), evidence: { operations, events: [...events, deliveries] } }).finding;
+  expect([own.verdict, own.doubt]).toEqual([verdict, doubt]);
+});

@@ -2,10 +2,15 @@ import { describe, expect, test } from 'vitest';
 import { accountsOf } from '../../../../src/checker/counter/accounting.ts';
 import { lossesOf } from '../../../../src/checker/counter/losses.ts';
 import { faultsCausingRollback } from '../../../../src/checker/counter/rollback-faults.ts';
-import { sinceReset } from '../../../../src/checker/loads/http-counter/since-reset.ts';
+import {
+  sinceReset,
+  sinceRestart,
+} from '../../../../src/checker/loads/http-counter/since-reset.ts';
+import { boundsRules, httpCounter } from '../../../../src/checker/loads/http-counter/workload.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { at, indexedFault, initial, lossWindowAt, request, runIndexOf } from '../small-index.ts';
 import { continuityFinding } from './checks.ts';
+import { finalRead } from './page/page-index.ts';
 
 /** Goal: with an app that keeps no ledger, what a counter lost is put down to the fault that emptied it. */
 const op = (second: number, value: number | null, change: Partial<Operation> = {}) =>
@@ -63,6 +68,9 @@ describe('the account of a counter since its reset', () => {
       stale: { count: 0 },
     });
   });
+  test('begins at the value that the new server had', () => {
+    expect(since(false, [...before, op(5, 3)])).toMatchObject({ members: ['5'], initial: 2 });
+  });
   test('also where it had got no further than 1, and resets at once', () => {
     expect(since(false, [op(1, 1), op(4, 1)])).toMatchObject({ members: ['4'], initial: 0 });
   });
@@ -99,4 +107,32 @@ test('a number given as the fault began does not make a smaller one the new begi
   expect(accountsOf(run).map((account) => sinceReset(run, account, storage)?.counts.ok)).toEqual([
     1,
   ]);
+});
+
+const restarting = [op(1, 1), op(2, 2), op(3, 3), op(5, 1), op(6, 2)];
+
+test('an old request without an answer may be applied after a restart', () => {
+  const run = indexWith([op(0.5, null, unknown), ...restarting]);
+  const { members } = sinceRestart(run, accountsOf(run)[0]);
+  expect([members.includes(0), members.includes(1)]).toEqual([true, false]);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['any', true],
+  ['window', false],
+])('with --loss %s, a restart that no fault explains can show duplicates: %s', (loss, hasDuplicates) => {
+  const events = [at(0, initial('hits', 100)), at(0, { kind: 'app', own: false, exclusive: true }), finalRead(5)];
+  const run = { ...runIndexOf(events, restarting, (plan) => ({ ...plan, assert: { ...plan.assert, loss } })), historyIncomplete: null };
+  expect(boundsRules.duplicates(run, accountsOf(run)[0]) > 0).toBe(hasDuplicates);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['anyone can request', true, {}],
+  ['only the load requests', false, { exclusive: true }],
+])('others may increment a page that %s: %s', (_, isShared, change) => {
+  const app = { kind: 'app', own: false, visitors: [], rest: { grown: 0, overMs: 5000 }, ...change };
+  const run = runIndexOf([at(0, initial('hits', 100)), at(0, app), finalRead(5)]);
+  expect(httpCounter.mayBeShared(run, 'hits')).toBe(isShared);
 });

@@ -4,6 +4,7 @@ import { loadFinding, loadNeeds } from '../../../../src/checker/guards/load.ts';
 import type { IndexedFault } from '../../../../src/checker/run-index.ts';
 import type { Recovery } from '../../../../src/checker/structure/convergence.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
+import { notReported } from '../../../../src/model/operation.ts';
 import { plan, victim } from '../script-plan.ts';
 import { at, indexedFault, initial, request, runIndexOf } from '../small-index.ts';
 
@@ -58,6 +59,12 @@ describe('the load around a fault is counted', () => {
     const nobody = { targets: [{ ...victim, slots: ['12000'] }] };
     expect(counts(operations, nobody).during?.victims).toBe(0);
     expect(counts(operations, {}, { ...recoveredAt20, recoveredUs: 5e6 }).during?.started).toBe(0);
+  });
+  test('during: counts the keys of every victim, and no request that went unreported', () => {
+    const targets = [victim, { ...victim, slots: ['5461-10922'] }];
+    expect(counts(operations, { targets }).during?.victims).toBe(202);
+    const unreported = request({ startUs: 15e6, outcome: 'indeterminate', error: notReported });
+    expect(counts([...operations, unreported]).during?.started).toBe(202);
   });
   test('after: counts started and acknowledged requests from recovery to the end of the span', () => {
     expect(counts().after).toBe(800);

@@ -7,7 +7,8 @@ import type { RunEvent } from '../../../../src/model/event.ts';
 import { notHeard, notReported, type Operation } from '../../../../src/model/operation.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { fullCache } from '../counter/loss/events.ts';
-import { ranges, victim } from '../script-plan.ts';
+import { podState, viewEvent } from '../script-cluster.ts';
+import { idOf, ipOf, ranges, victim } from '../script-plan.ts';
 import { at, indexedFault, initial, lossWindowAt, request, runIndexOf } from '../small-index.ts';
 import { overlapPlan, passedFinding } from '../structure/bare-index.ts';
 
@@ -141,6 +142,11 @@ describe('jobs-processed', () => {
     expect(processed(history, options)?.verdict).toBe(verdict);
   });
 
+  const now = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
+  const cluster = [0, 1, 2, 3, 4, 5].flatMap((index) => [
+    at(0, { kind: 'pod', part: 'redis', pod: podState(index, ipOf(0)) }),
+    at(0, viewEvent(index, 0, now)),
+  ]);
   const [target] = fault.targets;
   test.each<[string, string, Options]>([
     [
@@ -155,6 +161,20 @@ describe('jobs-processed', () => {
       'the victim had another shard',
       'fail',
       withFault({ targets: [{ ...target, slots: [ranges[1]] }] }),
+    ],
+    [
+      "an earlier master's window had ended",
+      'pass',
+      {
+        ...withFault({ targets: [victim, target] }),
+        windows: [lossWindowAt({ node: victim.nodeId }), ...window().windows],
+      },
+    ],
+    ['a stall cost its master the role', 'pass', { events: cluster, ...window({ node: idOf(0) }) }],
+    [
+      'a stall cost another master the role',
+      'fail',
+      { events: cluster, ...window({ node: idOf(1) }) },
     ],
   ])('BullMQ loses a job, and %s: %s', (_, verdict, options) => {
     expect(judged('bullmq', '.L.', { ...window(), ...options }).of('jobs-processed')?.verdict).toBe(
@@ -266,6 +286,16 @@ describe('consumers-resume', () => {
     ['jobs were added for only 7 s of that pause', 'pass', '..xxxxxxxxxxwwwwwwww..', allServers],
   ])('%s: %s', (_, verdict, history, options) => {
     expect(judged('queue', history, options).of('consumers-resume')?.verdict).toBe(verdict);
+  });
+
+  // biome-ignore format: one case in each line
+  test.each([
+    ['master-delete', true],
+    ['all-delete', false],
+  ])('an unknown node timeout puts a long pause after %s in doubt: %s', (name, isInDoubt) => {
+    const run = { ...withFault({ name }).run, timingKnown: false };
+    const found = judged('queue', `..${'w'.repeat(20)}..`, { ...noBudget, run }).of('consumers-resume');
+    expect([found.verdict, 'missingEvidence' in found]).toEqual(['fail', isInDoubt]);
   });
 
   test('a pause at the end of the load passes only if a job is processed after it', () => {

@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { faultAccounts } from '../../../../src/checker/availability/fault-account.ts';
+import { indexEvidence } from '../../../../src/checker/index-evidence.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { ClusterNode, ServerView } from '../../../../src/model/view.ts';
 import { after, check, failedChecks, isSelf, judge, nodes } from '../judging.ts';
+import { scriptRun } from '../script.ts';
 import { idOf, ipOf, newIp } from '../script-plan.ts';
 
 describe('ip-rewrite', () => {
@@ -141,6 +144,18 @@ describe('ip-rewrite', () => {
         error: null,
       },
     ];
+  test("the file on disk fails nothing while the pods' addresses are unknown", () => {
+    const run = indexEvidence(scriptRun({ events: snapshot('', ipOf(0)) }));
+    const fails = (pods) => {
+      const [{ findings }] = faultAccounts(
+        { ...run, coverage: { ...run.coverage, pods } },
+        { rollbacks: new Set(), wasWiped: () => false },
+        null,
+      );
+      return findings.find(({ id }) => id === 'ip-rewrite').verdict === 'fail';
+    };
+    expect([fails([]), fails([{ fromUs: 55e6, toUs: Infinity }])]).toEqual([true, false]);
+  });
   test('the file on disk decides where no address is announced, and only there', () => {
     expect(failedChecks(judge({ events: snapshot('', ipOf(0)) }))).toEqual(['ip-rewrite']);
     expect(judge({ events: snapshot('', newIp) }).verdict).toBe('pass');

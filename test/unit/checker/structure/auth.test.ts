@@ -26,7 +26,7 @@ test.each([
 describe('after a fault, a pod with a server and a Sentinel', () => {
   const shipped = { ...plan, setup: { ...plan.setup, sentinelAuth: null } };
   const after = worldAt([podAt(0, 0), viewAt(0, sentinelView(0, 0))], 0);
-  const missing = (topologyName: RunIndex['topologyName'], uid: string) => {
+  const missing = (topologyName: RunIndex['topologyName'], uid: string, plan = shipped) => {
     const refusal: RunEvent = {
       atUs: 0,
       kind: 'refusal',
@@ -37,7 +37,7 @@ describe('after a fault, a pod with a server and a Sentinel', () => {
       answer: 'NOAUTH',
     };
     return missingRefusals(
-      bareIndex([refusal], { plan: shipped, topologyName, faults: [indexedFault({ after })] }),
+      bareIndex([refusal], { plan, topologyName, faults: [indexedFault({ after })] }),
     );
   };
   test('needs only the refusal of the server where Sentinels have no password', () => {
@@ -47,6 +47,9 @@ describe('after a fault, a pod with a server and a Sentinel', () => {
     expect(missing('sentinel', 'uid-0')).toEqual([
       'whether redis-0/sentinel refuses a client without a password (after)',
     ]);
+  });
+  test('needs none of the Sentinel in a report from before Sentinels were tried', () => {
+    expect(missing('sentinel', 'uid-0', planWith({ sentinelAuth: undefined }))).toEqual([]);
   });
   test('is not covered by an earlier pod of the same name', () => {
     expect(missing('cluster-auth', 'uid-old')).toEqual([

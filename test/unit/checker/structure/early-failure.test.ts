@@ -1,11 +1,19 @@
 import { describe, expect, test } from 'vitest';
 import { worldAt } from '../../../../src/checker/run-index.ts';
-import { convergenceFindings, recoveryOf } from '../../../../src/checker/structure/convergence.ts';
+import {
+  afterLastTarget,
+  convergenceFindings,
+  recoveryOf,
+} from '../../../../src/checker/structure/convergence.ts';
 import { judgeUntilGivenUp } from '../../../../src/checker/structure/given-up.ts';
-import { withLastingErrors } from '../../../../src/checker/structure/lasting-errors.ts';
+import {
+  refusedReplicas,
+  withLastingErrors,
+} from '../../../../src/checker/structure/lasting-errors.ts';
 import { hasMissedDeadline } from '../../../../src/checker/structure/missed-deadline.ts';
+import { deadlineState } from '../../../../src/checker/structure/structure.ts';
 import { podOf, serverView } from '../../topology/replication-world.ts';
-import { plan } from '../script-plan.ts';
+import { plan, victim } from '../script-plan.ts';
 import { indexedFault } from '../small-index.ts';
 import {
   bareIndex,
@@ -131,6 +139,21 @@ describe('on a stalled host', () => {
   const beside = (part, kind, phase = 'Running') => ({
     more: [{ ...podAt(5, 2), part, pod: podOf(2, { owner: { kind }, phase }) }],
   });
+
+  test('a master that logs a refused login is no refused replica', () => {
+    const ofMaster = { ...logged('-WRONGPASS invalid username-password pair'), uid: 'uid-0' };
+    const run = bareIndex([
+      podAt(5, 0),
+      podAt(5, 1),
+      viewAt(5, serverView(0, null)),
+      viewAt(20, unlinked),
+      logged(refusal),
+      ofMaster,
+    ]);
+    const after = worldAt(run.events, us(100));
+    expect(refusedReplicas(run, indexedFault({ after }), after)).toEqual(['redis-1']);
+  });
+
   const loading = (index) => ({
     more: [viewAt(95, { ...serverView(index, 0), status: 'loading', server: null })],
   });
@@ -207,4 +230,24 @@ describe('at 45 s, with a deadline at 40 s, the run', () => {
       ['inconclusive', 'inconclusive'],
     );
   });
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['one victim counts from the fault', [victim], 30, [10, 20]],
+  ['two victims counts from when the last was gone', [victim, victim], 30, [30]],
+  ['two victims keeps the last state if the run ends then', [victim, victim], 100, [100]],
+])('the recovery of %s', (_, targets, goneS, startsS) => {
+  const run = bareIndex([{ kind: 'fault', atUs: us(goneS), faultId: 'f1', stage: 'landed' }]);
+  const parts = afterLastTarget(run, indexedFault({ targets }), [period(10, 20), period(20, 100, unready)], us(10));
+  expect(parts.map(({ fromUs }) => fromUs)).toEqual(startsS.map(us));
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  [200, 210, 'met'],
+  [200, 205, 'open'],
+  [201, 220, 'missed'],
+])('with health from %i to %i s, a deadline at 200 s is %s', (from, to, state) => {
+  expect(deadlineState(id, [period(10, from, linkDown), period(from, to)], deadlines)).toBe(state);
 });

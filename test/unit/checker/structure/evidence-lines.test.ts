@@ -1,16 +1,18 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { indexEvidence } from '../../../../src/checker/index-evidence.ts';
 import { type RunIndex, worldAt } from '../../../../src/checker/run-index.ts';
 import { assertOnlyFindings } from '../../../../src/checker/structure/assert-only.ts';
 import { authFinding } from '../../../../src/checker/structure/auth.ts';
 import { eligibleFinding } from '../../../../src/checker/structure/eligible.ts';
+import { violationsBefore } from '../../../../src/checker/structure/start/violations-before.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { TopologyName } from '../../../../src/model/plan.ts';
 import { expectationOf } from '../../../../src/topology/cluster/expectation.ts';
+import { unreachable } from '../../topology/replication-world.ts';
 import { type ClusterNow, podState, type ViewChange, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, plan } from '../script-plan.ts';
 import { at, runIndexOf } from '../small-index.ts';
-import { bareIndex, existingPlan, violationsFrom } from './bare-index.ts';
+import { bareIndex, existingPlan, sampleViolations, viewAt, violationsFrom } from './bare-index.ts';
 import { structureEvidence } from './structure-evidence.ts';
 
 const now: ClusterNow = { promoted: false, back: false, victimIp: ipOf(0), flag: null };
@@ -189,6 +191,12 @@ describe('an existing set-up', () => {
     ]);
   });
 
+  test('need not be watched for a long stability window, unlike a deployed one', () => {
+    const timing = { ...bareIndex([]).timing, stableMs: 200_000 };
+    const verdict = (plan) => assertOnlyFindings(bareIndex([], { plan, timing }))[0].verdict;
+    expect([existingPlan, plan].map(verdict)).toEqual(['pass', 'inconclusive']);
+  });
+
   test('gets a check that does not apply to it only if that is violated', () => {
     const usual = bareIndex([]).topology;
     const topology = { ...usual, checks: [{ ...usual.checks[0], applies: () => false }] };
@@ -216,4 +224,30 @@ describe('an existing set-up', () => {
       expect(finding?.evidence[0]).toEqual(text && expect.stringContaining(text));
     },
   );
+});
+
+const replica = viewEvent(3, 0, now).view;
+const renamed = { ...replica, server: { ...replica.server, myId: 'new' } };
+
+// biome-ignore format: one case in each line
+test.each([
+  ['keeps its node id', idOf(3), set(0)],
+  ['gets another id after the fault', idOf(3), [...set(0), viewAt(60, renamed)]],
+  ['had got another id', 'new', [...set(0), viewAt(5, renamed)]],
+  ['never answered', null, set(0).filter(({ kind }) => kind === 'pod')],
+])('a replica that is silent before the fault and %s is taken for node %s', (_, id, events) => {
+  const violations = vi.fn(() => []);
+  const run = bareIndex([...events, viewAt(10, unreachable(replica))], { topology: { ...runIndexOf([]).topology, violations } });
+  violationsBefore(run, worldAt(run.events, 50e6), 50e6);
+  const [, { ids }] = violations.mock.lastCall;
+  expect(ids.has('redis-3') ? ids.get('redis-3') : null).toBe(id);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['replication', true],
+  ['master-service', false],
+])('a violation of %s before the fault counts against the servers: %s', (code, counts) => {
+  const topology = { ...bareIndex([]).topology, violations: () => [{ ...sampleViolations.link, code }] };
+  expect(violationsBefore(bareIndex([], { topology }), worldAt([], 0), 50e6) !== null).toBe(counts);
 });

@@ -148,6 +148,11 @@ describe('a readiness probe that may choose the master', () => {
   test.each([
     ['inconclusive', 'only the master is ready', {}],
     ['inconclusive', 'a pod without a known server is ready too', { more: [pod(2)] }],
+    [
+      'inconclusive',
+      'there is a second master',
+      { shards: [{ masterId: 'a' }, { masterId: 'c' }] },
+    ],
     ['fail', 'the master is not ready', { more: [pod(0, { ready: false })] }],
     ['fail', 'a replica is ready', replica({ ready: true })],
     ['fail', 'the replica crashes', replica({ containers: [endedWith(1, 2)] })],

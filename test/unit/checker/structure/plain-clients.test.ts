@@ -131,6 +131,7 @@ test.each([
   ],
   ['is not judged if the load takes another path', { service: 'redis' }, 50, 'pass'],
   ['passes if that ends before the fault', { service: 'redis-proxy' }, 8, 'pass'],
+  ['passes then too if the run chose it', { service: 'redis-proxy', isProxy: true }, 8, 'pass'],
 ])('a proxy that also leads to a replica %s', (_, load, to, verdict) => {
   const more = [{ atUs: 0, kind: 'service-clients', clients: [], ...load } as RunEvent];
   const { endpoint } = judged([...well, { from: 0, to, server: 2, error: 'READONLY' }], { more });

@@ -112,6 +112,7 @@ describe.each([
     ['only another server was seen', [first, look(51, { uid: 'uid-2' })]],
     ['the view that the look confirms is missing', [first, look(51, { turn: 2 })]],
     ['the server was not seen before', [runs(51, 'any', index), look(52)]],
+    ['a new server was seen only after the fault', [first, runs(101, 'second', index, 2)]],
   ])('is inconclusive where %s', (_, seen) => {
     const blind = indexedFault({ before: { ...worldOf(), views: new Map() } });
     const run = bareIndex([...restart, ...seen]);
@@ -121,10 +122,13 @@ describe.each([
     const view = { ...serverView(index, 0), status: 'unreachable', server: null } as const;
     expect(judged([first, ...restart, viewAt(51, view)]).verdict).toBe('inconclusive');
   });
-  test('is no crash of a server that a host stall had killed before', () => {
+  test.each([
+    ['alone', []],
+    ['after another', [podAt(43, 2, endedWith(137)), runs(44, 'other', 2)]],
+  ])('is no crash of a server that a host stall had killed %s', (_, other) => {
     const kill = [podAt(45, index, endedWith(137)), runs(46, 'second', index, 2)];
     const later = [podAt(50, index, endedWith(137), exporter), look(51, { turn: 2 })];
-    const events = [podAt(5, index, containerOf()), first, ...kill, ...later];
+    const events = [podAt(5, index, containerOf()), first, ...other, ...kill, ...later];
     expect(judged(events, stallFrom(15, 45)).verdict).toBe('inconclusive');
   });
   test('does not hide that the server restarts later', () => {

@@ -114,6 +114,11 @@ describe('the storage of a key', () => {
     const after = { ...before, views: new Map([['old', { ...old, server: null }], ...views]) };
     expect(ofKey(off, fault({ after }))).toBeNull();
   });
+  test('knows a victim without a recorded node id by its last view', () => {
+    const targets = both.map((target) => ({ ...target, nodeId: null }));
+    expect(ofKey(off, fault({ targets }))).toBeNull();
+    expect(ofKey(off, fault({ targets: [victim, { ...targets[1], uid: 'unseen' }] }))).toBe('sure');
+  });
   test('is not known for a key of no shard', () => {
     expect(ofKey(off, fault({ expectation: expectationOf(worldAt([], 0)) }))).toBe('possible');
   });

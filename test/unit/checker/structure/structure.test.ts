@@ -486,6 +486,11 @@ describe('a Service that loses the master every 7 s, in a run that ends before i
   const judged = (parts: Part[], stalls = stall(0, 0)) =>
     judgeStructure(id, stretchesOf(parts), { ...patience, stalls });
 
+  test('is not charged to another undecided check', () => {
+    const deadlines = { ...patience, neededUs: 40e6 };
+    const other = (parts: Part[]) => judgeStructure('slots-covered', stretchesOf(parts), deadlines);
+    expect(other(flaps(5, astray))).toEqual({ ...other([[35]]), verdict: 'inconclusive' });
+  });
   test('fails although the host stalled once', () => {
     expect(judged(flaps(5, astray), stall(1, 2))).toMatchObject({
       verdict: 'fail',

@@ -1,7 +1,7 @@
 /** Each table begins with a result that is excused. The other rows change one condition of that excuse. */
 import { describe, expect, test } from 'vitest';
 import { withEarlierDamage } from '../../../../src/checker/earlier-damage.ts';
-import { clears } from '../../../../src/checker/excuses.ts';
+import { clears, reasonOf } from '../../../../src/checker/excuses.ts';
 import { applies, withClaims, withoutIdleExcuses } from '../../../../src/checker/expectations.ts';
 import { doubtOfFailing, doubtOfMissing } from '../../../../src/checker/guards/doubt.ts';
 import {
@@ -42,6 +42,14 @@ test.each([
   ['excuses no write outside it', 'lost-unreplicated', false, false],
 ])('a loss window %s', (_, reason, isInWindow, isCleared) => {
   expect(clears('loss-window', reason, { isInWindow })).toBe(isCleared);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['a missed deadline', true, late],
+  ['an error', false, {}],
+])('a long stall clears %s: %s', (_, isCleared, change) => {
+  expect(clears('stall', reasonOf(finding(outage, change)), { stalledMs: 9000, neededMs: 1 })).toBe(isCleared);
 });
 
 describe('a host stall', () => {

@@ -1,14 +1,28 @@
 import { expect, test } from 'vitest';
 import { finalWorkerStates } from '../../../../../src/checker/applications/event-lines/final-states.ts';
 import { canRedisHaveLost } from '../../../../../src/checker/applications/event-lines/job-loss.ts';
+import {
+  longestJobUs,
+  spanAround,
+} from '../../../../../src/checker/applications/event-lines/jobs.ts';
 import { jobsDone } from '../../../../../src/checker/applications/event-lines/jobs-done.ts';
 import { judgeLines } from '../../../../../src/checker/applications/event-lines/judge-lines.ts';
 import { lineEvidence } from '../../../../../src/checker/applications/event-lines/line-evidence.ts';
+import { errorBetween } from '../../../../../src/checker/applications/event-lines/line-index.ts';
 import { locksExclusive } from '../../../../../src/checker/applications/event-lines/locks-exclusive.ts';
+import {
+  activitiesOf,
+  progressGaps,
+} from '../../../../../src/checker/applications/event-lines/progress-gaps.ts';
+import {
+  printersOf,
+  workerSubjects,
+} from '../../../../../src/checker/applications/event-lines/subjects.ts';
 import {
   wasRemoved,
   workResumes,
 } from '../../../../../src/checker/applications/event-lines/work-resumes.ts';
+import { serverView } from '../../../topology/replication-world.ts';
 import { lossWindowAt } from '../../small-index.ts';
 import { notInjected, restart, said, seconds, sketch, span, us } from '../sketch.ts';
 import { ofOther, up, worker } from '../workloads/watched.ts';
@@ -153,6 +167,8 @@ test.each([
   ['one that is paused to the end', paused(100), [span(20, 21)]],
   ['one that is paused for a moment', paused(20.5), [span(20, 100)]],
   ['one that still answers', { name: 'partition', releaseS: 23 }, [span(20, 28.5)]],
+  ['one whose packets are dropped', { name: 'blackhole', releaseS: 40 }, [span(19, 21)]],
+  ['any master in a joint group', { ...paused(40), fault: { traits: { joint: true } }, steps: [[1, { kind: 'view', view: serverView(1, null) }]] }, [span(18.5, 30)]],
 ])('the loss window of %s has only the time in which it could acknowledge', (_, given, windows) => {
   expect(evidenceOf([], given).windows).toMatchObject(windows);
 });
@@ -219,6 +235,7 @@ test.each([
 test.each([
   ['a later stand-still', jobs(twice, { doneS: stands(80, 60) }), {}, 'fail'],
   ['a missing last read', jobs(twice), { end: null }, 'inconclusive'],
+  ['a later backlog', [...jobs(twice), ...jobs(twice, { doneS: stands(91, 60), queue: 'second' })], {}, 'inconclusive'],
 ])('work-resumes: %s leaves the first fault its pass', (_, lines, given, last) => {
   expect(workResumes(evidenceOf(lines, { second: {}, ...given })).findings).toMatchObject([{ verdict: 'pass' }, { verdict: last }]);
 });
@@ -279,6 +296,7 @@ test.each([
 
 const steady = enqueues(ticks());
 const beside = (times, pod = 'web-2') => enqueues(times, pod);
+const busy = beside(seconds(10, 19.9, 0.125));
 const stoppedAt = (atS, name = 'web-2') => ({ steps: [up(atS, 0, { name, terminating: true })] });
 const powerLoss = { name: 'node-stop', fault: { traits: { losses: 'none' } } };
 const doubted = 'web:inconclusive ambiguous';
@@ -309,6 +327,9 @@ test.each([
   ['is late, but back before the release', doubted, [beside(ticks(51))], { releaseS: 60 }],
   ['loses power', 'pass', [beside(ticks(never))], { ...powerLoss, steps: [up(2, 0, { name: 'web-2', nodeName: 'node-1' })] }],
   ['stops while only the master loses power', doubted, [beside(ticks(never))], powerLoss],
+  ['is back with the release, 4 s after Redis', doubted, [busy, beside(seconds(29, 99))], { releaseS: 27 }],
+  ['is back with the release, 2.5 s after Redis', 'pass', [busy, beside(seconds(27.5, 99))], { releaseS: 27 }],
+  ['is back in time, and pauses after the recovery', 'pass', [busy, beside([...seconds(29, 50), ...seconds(70, 99)])]],
 ])('work-resumes: one pod of a producer that %s gives "%s"', (_, expected, lines, given = {}) => {
   expectWork(_, expected, [steady, ...lines], given);
 });
@@ -489,4 +510,76 @@ test.each([
     results: { complete },
     exemptions: faultIds.map((faultId) => ({ faultId, subject: { name: 'Deployment/locker' } })),
   });
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['a job that it does later', 35, jobs([35], { doneS: () => 50 })],
+  ['a job from before the pause', 30, jobs([28], { doneS: () => 50 })],
+  ['a job from after the pause', null, jobs([45])],
+  ['a job that a newer one overtook', null, jobs([9], { doneS: () => 50 })],
+  ['a job that another worker did', null, jobs([35], { by: 'zoo-1' })],
+  ['a job that nobody did', 35, [undone(35)]],
+  ['such a job from the outage', null, [undone(22)]],
+  ['such a job of another producer', null, [undone(35, 'api-1')]],
+])("in a worker's pause from 30 to 40 s, %s waits from %s s", (_, sinceS, lines) => {
+  const [{ waiting }] = activitiesOf(evidenceOf([...jobs([10]), ...lines]));
+  expect(waiting(1, span(30, 40)).sinceUs).toBe(us(sinceS));
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['before the fault', 30, 18],
+  ['while Redis is away', 37, 22],
+  ['after Redis is back', 32, 32],
+])('a lock with a lease until 37 s that is released %s is free from %i s', (_, sinceS, releasedS) => {
+  const [{ waiting }] = activitiesOf(evidenceOf([...locks([10, 40]), ...hold(17, releasedS, 'other-1', 'report', 20)]));
+  expect(waiting(1, span(30, 40)).sinceUs).toBe(us(sinceS));
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['only the longest of short gaps', [9, 12, 14, 16, 18, 20], [{ ...span(9, 12), isOpen: false }]],
+  ['every long gap, cut at the end', [5, 15, 30, 50], [{ ...span(5, 15), isOpen: false }, { ...span(15, 20), isOpen: true }]],
+  ['no gap before the first line', [21, 30], []],
+])('the period from 10 to 20 s has %s', (_, times, gaps) => {
+  expect(progressGaps({ atUs: Float64Array.from(times, us) }, span(10, 20), us(3))).toMatchObject(gaps);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['the same clock', 1, [0, 0]],
+  ['the same unmeasured clock', 1, [2, 2]],
+  ['two clocks', 30, [0, 1]],
+  ['an unmeasured first clock', null, [2, 0]],
+  ['an unmeasured second clock', null, [0, 2]],
+  ['an unrecorded first clock', null, [3, 0]],
+  ['an unrecorded second clock', null, [0, 3]],
+])('the error between lines with %s is %s µs', (_, expectedUs, used) => {
+  const clocks = [10, 20, null].map((errorUs) => ({ errorUs, withinUs: 1 }));
+  expect(errorBetween({ clocks, sources: used.map((clock) => ({ clock })) }, 0, 1)).toBe(expectedUs);
+});
+
+test('a job lasts from its last start until it is done', () => {
+  const lines = [
+    started(11, 10),
+    started(14, 10),
+    line(16, 'worker-1', 'done', 'undone-10'),
+    line(50, 'worker-1', 'acquired', 'undone-10'),
+  ];
+  const evidence = evidenceOf(lines);
+  expect(longestJobUs(evidence.index, evidence.jobs)).toBe(us(2));
+  expect([...evidence.jobs.timesDone]).toEqual([1]);
+});
+
+test('a clock error widens a period at both ends', () => {
+  expect([8, 9, 21, 22].filter((atS) => spanAround([span(10, 20)], us(atS), us(1)))).toEqual([
+    9, 21,
+  ]);
+});
+
+test('only a workload that printed the event after a moment is a subject, and only once', () => {
+  const { index } = evidenceOf([...jobs([10, 30]), undone(25, 'api-1')]);
+  const names = printersOf(index, 'enqueued', us(25));
+  expect(workerSubjects([...names, undefined, ...names])).toEqual(subjects('web'));
 });

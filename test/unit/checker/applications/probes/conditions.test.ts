@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { finalProbeStates } from '../../../../../src/checker/applications/probes/final-states.ts';
+import { measureProbe } from '../../../../../src/checker/applications/probes/measure.ts';
 import { probeFindings } from '../../../../../src/checker/applications/probes/probe-recovers.ts';
 import { probeResults } from '../../../../../src/checker/applications/probes/probe-results.ts';
 import {
@@ -10,8 +11,19 @@ import { relapsesOf } from '../../../../../src/checker/applications/probes/relap
 import { workloadsServingProbe } from '../../../../../src/checker/applications/probes/serving-workloads.ts';
 import { triesOf, unsteadyBecause } from '../../../../../src/checker/applications/probes/tries.ts';
 import { applyEvidenceSteps } from '../../../../../src/checker/guards/evidence-steps.ts';
+import { sentinelTopology } from '../../../../../src/topology/replication/replication.ts';
 import { victim } from '../../script-plan.ts';
-import { notInjected, overlapping, restart, said, seconds, sketch, us, write } from '../sketch.ts';
+import {
+  notInjected,
+  overlapping,
+  restart,
+  said,
+  seconds,
+  sketch,
+  span,
+  us,
+  write,
+} from '../sketch.ts';
 import { down, ofOther, onLostNode, up, worker } from '../workloads/watched.ts';
 
 /** One character for each try; a space is a second without one. */
@@ -19,6 +31,7 @@ const answers = {
   '.': { outcome: 'ok' },
   x: { outcome: 'failed', detail: 'no connection' },
   t: { outcome: 'timeout' },
+  T: { outcome: 'timeout', takesS: 3 },
   R: { outcome: 'failed', detail: 'READONLY' },
   C: { outcome: 'failed', detail: 'CLUSTERDOWN The cluster is down', status: 500 },
   O: { outcome: 'failed', detail: 'status 429' },
@@ -172,6 +185,7 @@ test.each([
 
 const both = ready(5, ['a', 'b']);
 const twoPods = { pods: [both] };
+const inTurns = { ...url(), pods: [both, tried(inTime)] };
 const leaves = (atS) => ({ pods: [both, ready(atS, ['a'])] });
 const joins = (atS) => ({ pods: [ready(5, ['a']), ready(atS, ['a', 'b'])] });
 
@@ -199,7 +213,25 @@ test.each([
   ["is listed only by another probe", 'pass', { 10: ' ' }, { pods: [ready(5, ['a', 'b'], { probe: 'other' })] }],
   ['alone notices the fault, in a stall', 'pass', out(25, 't'), { ...twoPods, other: {}, ...stall(19, 30) }],
   ['failed before the fault in a stall, beside one that is not tried', 'unobserved', { 18: 'x', 25: '.' }, { ...twoPods, other: { 50: '?' }, ...stall(16, 20) }],
+  ['recovers, and fails again until the release', 'ambiguous', { 27: 'x', 31: '.' }, { ...twoPods, ...silent(30) }],
+  ['does so within one turn of a URL probe', 'pass', { 27: 'x', 31: '.' }, { ...inTurns, ...silent(30) }],
+  ['fails in every turn from the promotion to the release', 'ambiguous', { 25: 'x', 28: '.' }, { ...inTurns, ...silent(27) }],
 ])('a second pod that %s gives "%s"', expectFinding);
+
+test('a pod that joins in the second fault is not measured in the first', () => {
+  const evidence = probed({ 10: ' ', 70: '.' }, { ...joins(70), second: {} });
+  expect(
+    measureProbe(evidence, evidence.run.plan.probes[0]).map(({ pods }) => pods.length),
+  ).toEqual([1, 2]);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['a pod that waits for its turn', 'fail', twoPods],
+  ['a probe without turns', 'inconclusive', {}],
+])('20 s of timeouts with pauses of 2 s give %s the verdict %s', (_, verdict, given) => {
+  expect(probeFindings(probed(out(40, 'T    '), given))[0].verdict).toBe(verdict);
+});
 
 const fromBase = { plan: { faults: { fromBase: true } } };
 const added = { 10: 'x', 30: '.' };
@@ -436,4 +468,13 @@ test.each([
 ])('a probe of %j is served by the ready pods of %j', (target, expected) => {
   const endpoint = [3, { kind: 'endpoint', service: 'web', addresses: ['10.0.9.1'] }];
   expect(workloadsServingProbe(sketch({}, up(2), down(2, 0, ofOther), endpoint).fault, target)).toEqual(expected);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['--outage-budget leaves out', null, span(20, 24)],
+  ["a probe's own budget covers", 2000, null],
+])('%s the time for which the run holds a single server', (_, outageBudgetMs, hold) => {
+  const { run, account } = sketch({ ...silent(24), ...planned, run: { ...single.run, topology: sentinelTopology } });
+  expect(allowanceOf(run, account, redisOutageOf(run, account), { outageBudgetMs }).hold ?? null).toEqual(hold);
 });

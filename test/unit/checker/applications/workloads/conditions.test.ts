@@ -598,3 +598,13 @@ test.each([
   const { state } = unlessStuck(run, finalWorkloadStates(run, perFault)[0], []);
   expect(said(state, unprovenClients(run, perFault, undefined).map(({ type }) => type))).toBe(expected);
 });
+
+// biome-ignore format: one case in each line
+test.each([
+  ['was seen connected', 17, [up(2), listedBefore(server())]],
+  ['was listed while no container ran', Infinity, [crash(2), listedBefore(server())]],
+  ['crashed in an earlier fault', 19, [up(2), crash(21)]],
+  ['crashed before any fault', Infinity, [up(2), crash(10)]],
+])('a workload that %s boots in at most %d s', (_, bootS, steps) => {
+  expect(timelinesOf(sketch({}, ...steps).run.events, span(60, 100))[0].bootUs).toBe(us(bootS));
+});

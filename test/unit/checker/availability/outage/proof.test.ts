@@ -12,6 +12,7 @@ import { judgeOutages } from '../../../../../src/checker/availability/outage/jud
 import { withOpenEnd } from '../../../../../src/checker/availability/outage/open-end.ts';
 import { outageFinding } from '../../../../../src/checker/availability/outage/outage.ts';
 import { withPersistentErrors } from '../../../../../src/checker/availability/outage/persistent-errors.ts';
+import { servedAgain } from '../../../../../src/checker/availability/outage/served-again.ts';
 import { unwritableKeys } from '../../../../../src/checker/availability/outage/victim-downtime.ts';
 import { applyEvidenceSteps } from '../../../../../src/checker/guards/evidence-steps.ts';
 import { sentinelView } from '../../../topology/replication-world.ts';
@@ -213,6 +214,9 @@ test.each([
   ['timeouts in the last second only', servedUntil(59, errors(5, 'timeout', 59.5)), {}, 'pass'],
   ['timeouts of a key that is still served', servedUntil(55, errors(5, 'timeout', 57, 'k1'), served('k1', [60])), {}, 'pass'],
   ['a rate limit', endingWith(5, 'http-429'), {}, 'pass'],
+  ['requests that went unreported', endingWith(5, 'generator-lost'), {}, 'pass'],
+  ['no known end', { load: null }, {}, 'pass'],
+  ["timeouts in the next fault", { next: {} }, {}, 'pass'],
   ['a lost generator', { generators: generator({ unreported: 1 }) }, {}, 'pass'],
   ['OOM', endingWith(30, 'OOM'), {}, 'fail'],
   ['READONLY, as in any failover', endingWith(30, 'READONLY'), {}, 'ambiguous'],
@@ -333,4 +337,23 @@ describe('the outage of another subject', () => {
       [],
     ]);
   });
+});
+
+test("the load's own outage keeps a stall in which requests were served", () => {
+  const stalls = [still(11, 14)];
+  const { run, fault } = scene({ requests: served('hits', steps(10, 15, 0.25)), stalls });
+  const outage = { atLeast: span(10, 22), atMost: span(10, 22), recovered: true };
+  const { overrun } = judgeOutages(run, { fault, allowance: wholeBudget(10_000) }, [outage]);
+  expect(overrun.conditions.dependsOnHost).toMatchObject([{ stalls }]);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['nothing explains it', 'fail', {}],
+  ['the host stalled for 2 s', 'pass', { stalls: [still(22, 24)] }],
+  ['the clocks may differ by 2 s', 'pass', { generators: generator({}, 2e6) }],
+  ['the next fault began earlier', undefined, { untilUs: 30e6 }],
+])('an app is served 16 s after its master is back, and %s: %s', (_, verdict, { untilUs = 60e6, ...change }) => {
+  const { run, fault } = scene(outUntil(36), change);
+  expect(servedAgain(run, fault, { firstAckUs: 20e6 }, untilUs)?.verdict).toBe(verdict);
 });

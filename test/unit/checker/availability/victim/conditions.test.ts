@@ -5,10 +5,16 @@ import { faultAccounts } from '../../../../../src/checker/availability/fault-acc
 import { modeOf } from '../../../../../src/checker/availability/recovery-mode.ts';
 import { withStaleReplicas } from '../../../../../src/checker/availability/stale-replicas.ts';
 import { killedWhileLoading } from '../../../../../src/checker/availability/terminations.ts';
-import { momentsOf, withoutMaster } from '../../../../../src/checker/availability/timeline.ts';
+import {
+  hasTakenOver,
+  isHandedOver,
+  momentsOf,
+  withoutMaster,
+} from '../../../../../src/checker/availability/timeline.ts';
 import { withEarlyRestart } from '../../../../../src/checker/availability/tolerated.ts';
 import { unheardSurvivors } from '../../../../../src/checker/availability/unheard-survivors.ts';
 import { applyEvidenceSteps } from '../../../../../src/checker/guards/evidence-steps.ts';
+import { processStalls, stalledMs } from '../../../../../src/checker/guards/host-stalls.ts';
 import { emptyWorld } from '../../../../../src/topology/state.ts';
 import {
   podOf,
@@ -53,6 +59,11 @@ describe('a master that is held from 10 to 50 s', () => {
   test.each([
     ['is not replaced', {}, 'fail'],
     ['is replaced', { moments: { promotedUs: 15e6 } }, 'pass'],
+    ['is replaced only after its release', { moments: { promotedUs: 51e6 } }, 'fail'],
+    ['was never hit', { fault: { injectedUs: null } }, 'unobserved'],
+    ['is not replaced while DNS is silent', { beside: { name: 'dns', ...heldUntil(45) } }, 'unobserved'],
+    ['is not replaced beside another fault', { beside: heldUntil(45) }, 'fail'],
+    ['is released early, with too few Sentinels left', { fault: { ...heldUntil(20), targets: [master, replica] } }, 'fail'],
     ['has nobody to promote a replica', noPromotion, null],
     ['has an unknown timeout', { timingKnown: false }, 'unobserved'],
     ['has replicas that nobody watched', { coverage: { pods: [span(45, 55)], servers: new Map() } }, 'stall'],
@@ -62,6 +73,8 @@ describe('a master that is held from 10 to 50 s', () => {
     ['has an unknown timeout on top of that', { fault: heldUntil(20), stalls: [still(11, 19)], timingKnown: false }, 'unobserved'],
     ['is restarted before a promotion is due', paused(15), 'pass'],
     ['is restarted while an election may have failed', paused(20), 'unobserved'],
+    ['is restarted as soon as a stall allows', { ...paused(20), stalls: [still(11, 15)] }, 'pass'],
+    ['is restarted after it was replaced', { ...paused(45), moments: { promotedUs: 15e6 } }, 'pass'],
     ['is restarted later', paused(45), 'fail'],
     ['is restarted later, but was not held', { ...paused(45), fault: { name: 'process-pause', held: false } }, 'pass'],
     ['answers, but its process was unknown', { ...paused(15), fault: { name: 'process-pause', before: emptyWorld } }, 'fail'],
@@ -124,6 +137,14 @@ test.each([
   expect(failure.dependsOnHost ?? []).toHaveLength(excuses);
 });
 
+// biome-ignore format: one case in each line
+test.each([
+  ['a stall', 10_000, []],
+  ['the TILT after a stall', 0, [event(11, 'host', { loopLagMs: 3000 }), ...tilt(12, 42)]],
+])('10 s of %s slow a server by %i ms', (_, ms, events) => {
+  expect(stalledMs(processStalls({ events, stalls: [still(12, 42)] }), 20e6, 30e6)).toBe(ms);
+});
+
 const killed = (change = {}, index = 0) =>
   pod(15, index, { containers: [{ ...stoppedOnce, ...change }] });
 // biome-ignore format: one case in each line
@@ -172,6 +193,10 @@ test.each([
   ['a command that was not sent has no time', { fault: { name: 'failover', injectedUs: null } }, { injectedUs: null }],
   ['a delete counts from its answer', { fault: { injectedUs: 11e6 } }, { injectedUs: 11e6 }],
   ['a silent server has not exited', { fault: { name: 'blackhole' }, events: [exit(12)] }, { stoppedUs: null }],
+  ['a pod exits with its last container', { events: [pod(11, 0), pod(12, 0, { containers: [{ state: 'terminated' }, { state: 'running' }] }), pod(13, 0, { containers: [{ state: 'terminated' }] })] }, { stoppedUs: 13e6 }],
+  ['a server that answers again had not exited', { events: [exit(11), view(12, serverView(0, 1)), exit(14), view(16, restarted)] }, { stoppedUs: 14e6 }],
+  ['silence dates no exit of a server that never answered', { fault: { before: emptyWorld }, events: [exit(12)] }, { stoppedUs: null }],
+  ['a reshard promotes nobody', { fault: { name: 'reshard' }, events: [view(13, serverView(1, null))] }, { promotedUs: null }],
   ['a poll is no exit', { events: [polled(12)] }, { stoppedUs: null }],
   ['a write on a full disk ends no outage', { fault: { name: 'disk-full', releaseUs: 20e6 }, events: flapping }, { firstAckUs: 21e6 }],
   ['a write during another fault does', { fault: { releaseUs: 20e6 }, events: flapping }, { firstAckUs: 13e6 }],
@@ -202,6 +227,18 @@ test.each([
 ])('whether a master counts as not hit if %s', (_, change, isMissed) => {
   const { run, fault, victims } = scene({ fault: { landing: { landed: false }, confirmed: new Set() } }, change);
   expect(promotionFinding(run, fault, victims[0]).observed.includes('was not hit')).toBe(isMissed);
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  ['well before the exit', true, true, { promotedUs: 11e6, stoppedUs: 12e6 }],
+  ['one poll before the exit', false, true, { promotedUs: 11.5e6, stoppedUs: 12e6 }],
+  ['one poll after the first write', false, true, { promotedUs: 15.5e6, firstAckUs: 15e6 }],
+  ['well after the first write', false, false, { promotedUs: 16e6, firstAckUs: 15e6 }],
+  ['that never came', false, false, { stoppedUs: 12e6 }],
+])('a promotion %s is a handover: %s, and replaces the lost master: %s', (_, isHandover, replaces, change) => {
+  const moments = { ...unseenMoments, ...change };
+  expect([isHandedOver(moments), hasTakenOver(moments)]).toEqual([isHandover, replaces]);
 });
 
 describe('the way in which a victim recovered', () => {
@@ -355,6 +392,11 @@ describe("a fault's account", () => {
     const { record } = accounts(change)[0].victims[0];
     const optional = ['zone', 'missed', 'removed', 'handover', 'joint', 'return', 'draws'];
     expect(optional.filter((mark) => mark in record)).toEqual(marks);
+  });
+
+  test('fails an upgrade that was refused', () => {
+    const [{ findings }] = accounts(removal('redis-0', { refusal: 'denied' }));
+    expect(findings.find(({ id }) => id === 'upgrade-accepted').verdict).toBe('fail');
   });
 
   test('has the dose once, and a prediction only for a master', () => {

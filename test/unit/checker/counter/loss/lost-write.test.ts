@@ -83,6 +83,18 @@ test.each([
   );
 });
 
+// biome-ignore format: one case in each line
+test.each([
+  ['after', 'pass', 380],
+  ['before', 'inconclusive', 320],
+])('two windows lose a write each, and the second is in doubt from %s its write: %s', (_, verdict, fromUs) => {
+  const events = [...losing(1).events, at(0, { kind: 'clock', offsetUs: 0, errorUs: 0 })];
+  const run = runIndexOf(events, [140, 340].map((startUs) => request({ id: `${startUs}`, node, startUs })));
+  const second = lossWindowAt({ fromUs: 300, toUs: 400, doubt: { fromUs, text: 'the host stalled' } });
+  const accounts = accountsOf(run);
+  expect(continuityFinding(run, accounts, lossesOf(run, accounts, [lossWindowAt(), second])).verdict).toBe(verdict);
+});
+
 const write = (id: string, value: number | null, startUs: number, endUs = startUs + 1) =>
   request({ id, value, startUs, endUs, outcome: value === null ? 'indeterminate' : 'ok' });
 
