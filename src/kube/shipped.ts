@@ -20,9 +20,11 @@ type SecretPlace = Extract<SetupPlan['auth'], { readonly kind: 'secret' }>;
  */
 const secretPlaces: Readonly<Partial<Record<TopologyName, SecretPlace>>> = {
   'cluster-auth': { kind: 'secret', name: 'redis-cluster-auth', key: 'password' },
+  'cluster-hardened': { kind: 'secret', name: 'redis-cluster-auth', key: 'password' },
   sentinel: { kind: 'secret', name: 'redis-sentinel-auth', key: 'password' },
   'sentinel-claims': { kind: 'secret', name: 'redis-sentinel-auth', key: 'password' },
   'sentinel-handover': { kind: 'secret', name: 'redis-sentinel-auth', key: 'password' },
+  'sentinel-hardened': { kind: 'secret', name: 'redis-sentinel-auth', key: 'password' },
   'sentinel-proxy': { kind: 'secret', name: 'redis-sentinel-auth', key: 'password' },
 };
 
@@ -183,6 +185,7 @@ const appSettings: Readonly<Partial<Record<TopologyName, Readonly<Record<string,
   sentinel: viaSentinels,
   'sentinel-claims': viaSentinels,
   'sentinel-handover': viaSentinels,
+  'sentinel-hardened': viaSentinels,
   'sentinel-proxy': { REDIS_MODE: 'single', REDIS_HOST: 'redis-proxy', REDIS_PORT: '6379' },
 };
 

@@ -264,7 +264,8 @@ export const faultFields = {
     flag: 'claims',
     placeholder: 'CLASSES',
     codec: listOf(choice(faultClasses)),
-    defaultText: 'one-pod; for cluster-dns, cluster-handover and sentinel-claims also all',
+    defaultText:
+      'one-pod; for cluster-dns, cluster-handover and sentinel-claims also all; for the hardened topologies every class',
     description:
       'the classes of fault that the set-up should survive (a list; no class includes another); another fault may cause an outage and lose the data whose storage it destroys, but never cause a duplicate or two owners',
     of: (plan) => plan.faults.claims,

@@ -1,6 +1,12 @@
 import { clientFaults } from '../model/client/client-faults.ts';
 import { parseStrength } from '../model/dose.ts';
-import { defaultFault, type FaultClass, type FaultName, faultNames } from '../model/fault.ts';
+import {
+  defaultFault,
+  type FaultClass,
+  type FaultName,
+  faultClasses,
+  faultNames,
+} from '../model/fault.ts';
 import { asksForCrash, crashStep, type FaultStep } from '../model/fault-step.ts';
 import { type Plan, type ProviderName, renderingPath, type TopologyName } from '../model/plan.ts';
 import { isUsersCluster } from '../model/provider-traits.ts';
@@ -250,6 +256,7 @@ function stepOf(step: StepValues, values: PlanValues): FaultStep {
 
 /** The classes of faults that a shipped set-up is built to survive. */
 function shippedClaims(topology: TopologyName | undefined): readonly FaultClass[] {
+  if (topology?.endsWith('-hardened')) return faultClasses;
   return ['cluster-dns', 'cluster-handover', 'sentinel-claims'].includes(topology ?? '')
     ? ['one-pod', 'all']
     : ['one-pod'];

@@ -24,9 +24,11 @@ import {
 /** The shipped topologies that have a password. */
 const shippedWithPassword: readonly RunIndex['topologyName'][] = [
   'cluster-auth',
+  'cluster-hardened',
   'sentinel',
   'sentinel-claims',
   'sentinel-handover',
+  'sentinel-hardened',
 ];
 
 type Refusal = EventOf<'refusal'>;
@@ -156,7 +158,9 @@ function sentinelsHavePassword({ plan: { setup }, topologyName }: RunIndex): boo
   const shipped =
     isShipped(setup) &&
     sentinelAuth === null &&
-    ['sentinel', 'sentinel-claims', 'sentinel-handover'].includes(topologyName);
+    ['sentinel', 'sentinel-claims', 'sentinel-handover', 'sentinel-hardened'].includes(
+      topologyName,
+    );
   return shipped || (sentinelAuth ?? null) !== null;
 }
 

@@ -8,11 +8,13 @@ export const topologyNames = [
   'cluster-auth',
   'cluster-dns',
   'cluster-handover',
+  'cluster-hardened',
   'cluster-tls',
   'standalone',
   'sentinel',
   'sentinel-claims',
   'sentinel-handover',
+  'sentinel-hardened',
   'sentinel-proxy',
 ] as const;
 

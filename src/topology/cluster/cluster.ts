@@ -34,7 +34,14 @@ import { withoutDuplicateHandshakes } from './snapshot.ts';
 
 /** Redis Cluster: shards are ranges of hash slots, and the servers elect new masters themselves. */
 export const clusterTopology: Topology = {
-  names: ['cluster', 'cluster-auth', 'cluster-dns', 'cluster-handover', 'cluster-tls'],
+  names: [
+    'cluster',
+    'cluster-auth',
+    'cluster-dns',
+    'cluster-handover',
+    'cluster-hardened',
+    'cluster-tls',
+  ],
   displayName: 'cluster',
   failovers: 1,
   checks: clusterChecks,

@@ -108,7 +108,13 @@ export const standaloneTopology: Topology = {
 /** A master, its replicas, and Sentinels that promote one of them when the master fails. */
 export const sentinelTopology: Topology = {
   ...replication,
-  names: ['sentinel', 'sentinel-claims', 'sentinel-handover', 'sentinel-proxy'],
+  names: [
+    'sentinel',
+    'sentinel-claims',
+    'sentinel-handover',
+    'sentinel-hardened',
+    'sentinel-proxy',
+  ],
   displayName: 'Sentinel set-up',
   // In practice it is the second failover that fails, because stale entries from the first one
   // count in its election.

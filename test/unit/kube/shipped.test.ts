@@ -99,6 +99,7 @@ describe('shippedManifests', () => {
     'sentinel',
     'sentinel-claims',
     'sentinel-handover',
+    'sentinel-hardened',
     'sentinel-proxy',
   ] as const)('prints an app for %s that connects as the app of a run does', async (topology) => {
     const theirs = await shippedManifests(topology, { nodeTimeoutMs: 2000, password: 'p' });
@@ -156,11 +157,13 @@ describe.each([
   'cluster-auth',
   'cluster-dns',
   'cluster-handover',
+  'cluster-hardened',
   'cluster-tls',
   'standalone',
   'sentinel',
   'sentinel-claims',
   'sentinel-handover',
+  'sentinel-hardened',
   'sentinel-proxy',
   'hit-counter',
   'observer',
