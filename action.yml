@@ -53,7 +53,7 @@ inputs:
     default: 'failure'
   # The Redis to test
   topology:
-    description: 'the Redis topology to test: cluster, cluster-auth, cluster-dns, cluster-handover, cluster-tls, standalone, sentinel, sentinel-claims, sentinel-handover, sentinel-proxy (default: cluster; with manifests, read from the servers)'
+    description: 'the Redis topology to test: cluster, cluster-auth, cluster-dns, cluster-handover, cluster-hardened, cluster-tls, standalone, sentinel, sentinel-claims, sentinel-handover, sentinel-hardened, sentinel-proxy (default: cluster; with manifests, read from the servers)'
     required: false
   run-render:
     description: 'start the command of the plan''s setup.render (not in a plan file) (default: false; true for run and suite)'
@@ -235,7 +235,7 @@ inputs:
     description: 'check the set-up with an observer pod, without load or faults (default: false)'
     required: false
   claims:
-    description: 'the classes of fault that the set-up should survive (a list; no class includes another); another fault may cause an outage and lose the data whose storage it destroys, but never cause a duplicate or two owners: one-pod, majority, shard, all (default: one-pod; for cluster-dns, cluster-handover and sentinel-claims also all)'
+    description: 'the classes of fault that the set-up should survive (a list; no class includes another); another fault may cause an outage and lose the data whose storage it destroys, but never cause a duplicate or two owners: one-pod, majority, shard, all (default: one-pod; for cluster-dns, cluster-handover and sentinel-claims also all; for the hardened topologies every class)'
     required: false
   # The suite
   budget:

@@ -99,7 +99,7 @@ data:
     ask() { node=$1; shift; timeout 5 redis-cli -h "${node%:*}" -p "${node##*:}" "$@"; }
     # follow REPLICA MASTER
     follow() {
-      ask "$1" cluster meet "${2%:*}" "${2##*:}"
+      timeout 60 redis-cli --cluster add-node "$1" "$2"
       for _ in $(seq 30); do
         reply=$(ask "$1" cluster replicate "$(ask "$2" cluster myid)") || :
         [ "$reply" != OK ] || return 0

@@ -128,6 +128,7 @@ export const slowUnit: string[] = [
   'scripts/docs-commands',
   'scripts/examples',
   'scripts/handover',
+  'scripts/hardened',
   'scripts/known-bad',
   'scripts/known-bad-recordings',
   'scripts/mutations',

@@ -1,0 +1,119 @@
+import { describe, expect, test } from 'vitest';
+import { failed, run, shells } from './shipped-script.ts';
+
+/** Goal: the hardened scripts decide safely in the states that no row of the suite is sure to reach. */
+
+describe.each(shells.map((shell) => [shell.join(' '), shell] as const))('in %s', (_, shell) => {
+  describe('sentinel-hardened', () => {
+    const file = 'sentinel-hardened.yaml';
+    const namedBy = (hosts: string) => `
+      ${hosts}' sentinel master m') printf '%s\\n' config-epoch 1 ;;
+      ${hosts}' sentinel get-master'*) echo redis-0.ns ;;`;
+    const empty = (hosts: string) => `
+      ${hosts}' dbsize') echo 0 ;;
+      ${hosts}' info keyspace') lines '# Keyspace' ;;`;
+    const withKeys = `'redis-2 info keyspace') lines '# Keyspace' db3:keys=1 ;;`;
+    const successor = `'redis-2 info replication') lines slave_priority:100 ;;`;
+    const data = { appendonlydir: '' };
+
+    /** Starts redis-0. Each poll takes 10 s. After 60 s the Sentinels name redis-2, which ends the wait. */
+    function start(replies: string, files = {}) {
+      const later = `*) [ "$host $2" != 'localhost master' ] || seq 10 >> "$DIR/clock"
+        [ "$(wc -l < "$DIR/clock")" -lt 60 ] || case "$*" in
+          'sentinel master m') exec printf '%s\\n' config-epoch 9 flags master ;;
+          *get-master*) exec echo redis-2.ns ;;
+          'info replication') exec echo master_link_status:up ;;
+        esac ;; esac; case "$host $*" in`;
+      const rest = `*'config set'*) echo OK ;; *) ;;`;
+      return run(shell, file, 'redis.sh', later + replies + rest, files);
+    }
+
+    test.each([
+      ['every other server is empty', empty('*'), {}],
+      ['it has data and every Sentinel names it', namedBy('*'), data],
+      ['it has data and a majority has long named it', namedBy('redis-?'), data],
+    ])('a server starts as the master if %s', (_name, replies, files) => {
+      const { status, stderr } = start(replies, files);
+      expect(status).toBe(0);
+      expect(stderr).toContain('requirepass');
+      expect(stderr).not.toContain('replicaof');
+    });
+
+    test.each([
+      ['it is empty and one peer is silent', empty('redis-1'), {}],
+      ['only its own Sentinel names it', namedBy('localhost'), data],
+      ['a replica can take over', successor + namedBy('*'), data],
+    ])('a server waits for another master if %s', (_name, replies, files) => {
+      const { stderr } = start(replies, files);
+      expect(stderr).toContain('replicaof redis-2.ns 6379\nreplica-priority 0');
+    });
+
+    test('a master that lost its disk lets only a peer with keys be promoted', () => {
+      const { stderr, changes } = start(withKeys + empty('*') + namedBy('*'));
+      expect(stderr).toContain('replicaof redis-2.ns');
+      expect(changes).toContain('redis-2 config set replica-priority 100');
+      expect(changes).not.toContain('redis-1 config set replica-priority 100');
+    });
+
+    test.each([
+      ['master', 100, true],
+      ['master', 0, false],
+      ['master,failover_in_progress', 100, false],
+    ])(
+      'with the flags %s and priority %i, the hook pauses writes: %s',
+      (flags, priority, pauses) => {
+        const replies = `
+        *' role') echo master ;;
+        *'sentinel master m') printf '%s\\n' flags ${flags} ;;
+        *get-master*) sent failover && echo redis-2.ns || echo redis-0.ns ;;
+        *'sentinel replicas m') printf '%s\\n' ip redis-2.ns flags slave slave-priority ${priority} ;;
+        *' info'*) lines master_repl_offset:9 slave_repl_offset:9 state=online ;;`;
+        const { status, changes } = run(shell, file, 'handover.sh', replies);
+        expect(changes.includes('127.0.0.1 client pause 60000 write')).toBe(pauses);
+        expect(status).toBe(pauses ? 0 : 1);
+      },
+    );
+
+    test.each([
+      ['role:master', 0],
+      ['master_link_status:up slave_priority:100', 0],
+      ['master_link_status:up slave_priority:0', 1],
+      ['master_link_status:down slave_priority:100', 1],
+    ])('the readiness probe on %s exits with %i', (reply, status) => {
+      expect(run(shell, file, 'ready.sh', `*) lines ${reply} ;;`).status).toBe(status);
+    });
+  });
+
+  describe('cluster-hardened', () => {
+    const file = 'cluster-hardened.yaml';
+
+    test('the hook resumes writes only on a replica', () => {
+      const hook = (role: string) =>
+        run(
+          shell,
+          file,
+          'handover.sh',
+          `
+          *nodes) echo 'a :1 myself,master - 0 0 1 connected 0-5460' ;;
+          *' info'*) lines role:${role} slave0:ip=b,state=online master_repl_offset:9 slave_repl_offset:9 ;;`,
+        );
+      const request = ['127.0.0.1 client pause 60000 write', 'b cluster failover'];
+      expect(hook('master')).toEqual(failed('was not elected', request));
+      expect(hook('slave').changes).toEqual([...request, '127.0.0.1 client unpause']);
+    });
+
+    test.each([
+      ['cluster_slots_assigned:0', 0, 0],
+      ['cluster_slots_assigned:0', 16384, 1],
+      ['cluster_state:ok master_link_status:up', 16384, 0],
+      ['cluster_state:ok master_link_status:down', 16384, 1],
+      ["loading:1 cluster_state:ok 'a myself,master'", 16384, 1],
+    ])(
+      'the readiness probe on %s, among peers with %i slots, exits with %i',
+      (own, slots, status) => {
+        const replies = `redis-cluster*) lines cluster_slots_assigned:${slots} ;; *) lines ${own} ;;`;
+        expect(run(shell, file, 'ready.sh', replies).status).toBe(status);
+      },
+    );
+  });
+});
