@@ -112,8 +112,8 @@ function apiServerTrial(index: number, provider: readonly string[]): Trial {
 }
 
 const table: Readonly<Record<string, Measurement>> = {
-  healthy: { runs: 105, jobs: 4, trial: (index) => nth(healthyOnEmbedded, index) },
-  'healthy-kind': { runs: 12, trial: (index) => nth(healthyOnKind, index) },
+  healthy: { runs: 115, jobs: 4, trial: (index) => nth(healthyOnEmbedded, index) },
+  'healthy-kind': { runs: 14, trial: (index) => nth(healthyOnKind, index) },
   soak: { runs: 100, jobs: 6, trial: (_, seed) => soakTrial(seed, '80', ['cluster']) },
   'soak-sentinel': {
     runs: 100,
