@@ -25,7 +25,7 @@ describe.each(shells.map((shell) => [shell.join(' '), shell] as const))('in %s',
           'info replication') exec echo master_link_status:up ;;
         esac ;; esac; case "$host $*" in`;
       const rest = `*'config set'*) echo OK ;; *) ;;`;
-      return run(shell, file, 'redis.sh', later + replies + rest, files);
+      return run(shell, file, 'redis.sh', [later, replies, rest].join('\n'), files);
     }
 
     test.each([
