@@ -103,7 +103,8 @@ export const restartedAsMaster = {
     },
   ],
   fix: {
-    summary: 'Let the start script ask the Sentinels for the master, and start as its replica',
+    summary:
+      "Let the server's own container ask the Sentinels for the master, and start as its replica; an init container does not run again after a crash",
     remedy: remedies.askSentinelsAtStart,
     at: inScript,
     inVictim: true,
