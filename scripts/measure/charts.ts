@@ -1,6 +1,7 @@
 /**
- * `npm run measure -- charts [NAME…] [--keep DIR] [--copies DIR] [--cli FILE] [-- FLAGS]` runs the suite of
- * each named plan in bench/charts/, or of all, and prints the table of every suite in the `--keep` folder.
+ * `npm run measure -- charts [NAME…] [--with-values] [--keep DIR] [--copies DIR] [--cli FILE] [-- FLAGS]`
+ * runs the suite of each named plan in bench/charts/, or of all, and prints the table of every suite in
+ * the `--keep` folder. `--with-values` adds the plan's NAME.values.yaml, in the row NAME-values.
  * A later call adds repeats. FLAGS go to each suite, and `--only` among them replaces the table's rows.
  * `--copies` has a local chart under each plan's name, which is used in place of the published one.
  */
@@ -13,6 +14,7 @@ import { ownCli } from '../../bench/beside-release.ts';
 import { openWorkspace } from '../../test/support/run-tool.ts';
 
 const planDir = join(import.meta.dirname, '../../bench/charts');
+const valuesSuffix = '.values.yaml';
 const suiteDeadlineMs = 2 * 3_600_000;
 
 interface PinnedChart {
@@ -24,8 +26,15 @@ interface PinnedChart {
 
 export function chartPlans(): string[] {
   return readdirSync(planDir)
-    .filter((file) => file.endsWith('.yaml'))
+    .filter((file) => file.endsWith('.yaml') && !file.endsWith(valuesSuffix))
     .map((file) => basename(file, '.yaml'));
+}
+
+const valuesFileOf = (name: string): string => join(planDir, name + valuesSuffix);
+const valuesRowOf = (name: string): string => `${name}-values`;
+
+export function plansWithValues(): string[] {
+  return chartPlans().filter((name) => existsSync(valuesFileOf(name)));
 }
 
 /** An operator decides how its pods roll, and may refuse a rolling restart. */
@@ -57,14 +66,17 @@ export function measureCharts(args: string[]): number {
     allowPositionals: true,
     options: {
       keep: { type: 'string', default: 'reports/charts' },
+      'with-values': { type: 'boolean', default: false },
       copies: { type: 'string' },
       cli: { type: 'string', default: ownCli },
     },
   });
-  const plans = chartPlans();
+  const withValues = values['with-values'];
+  const plans = withValues ? plansWithValues() : chartPlans();
   const unknown = positionals.find((name) => !plans.includes(name));
   if (unknown) {
-    console.error(`measure: no plan ${unknown}; name any of: ${plans.join(', ')}`);
+    const missing = withValues ? 'values for' : 'plan';
+    console.error(`measure: no ${missing} ${unknown}; name any of: ${plans.join(', ')}`);
     return 64;
   }
   const tool = (...words: string[]): number | null =>
@@ -81,16 +93,20 @@ export function measureCharts(args: string[]): number {
       plan = join(workspace.dir, `${name}.json`);
       writeFileSync(plan, text);
     }
-    const repeatsDir = join(values.keep, name);
+    const repeatsDir = join(values.keep, withValues ? valuesRowOf(name) : name);
     mkdirSync(repeatsDir, { recursive: true });
     const reportDir = join(repeatsDir, String(readdirSync(repeatsDir).length + 1));
     // Taken at once, because another call may measure the same plan beside this one.
     mkdirSync(reportDir);
     const only = flags.includes('--only') ? [] : ['--only', rowsOf(readFileSync(plan, 'utf8'))];
-    return tool('suite', plan, ...only, ...flags, '--report-dir', reportDir);
+    const cure = withValues ? ['--values', valuesFileOf(name)] : [];
+    return tool('suite', plan, ...only, ...cure, ...flags, '--report-dir', reportDir);
   });
 
-  const measured = plans.map((name) => join(values.keep, name)).filter((dir) => existsSync(dir));
+  const measured = chartPlans()
+    .flatMap((name) => [name, valuesRowOf(name)])
+    .map((name) => join(values.keep, name))
+    .filter((dir) => existsSync(dir));
   const page = ['--report-dir', join(values.keep, 'table')];
   const tableExitCode = tool('compare', ...measured, '--side-by-side', ...page);
   return tableExitCode === 0 && exitCodes.every((code) => code === 0 || code === 1) ? 0 : 1;

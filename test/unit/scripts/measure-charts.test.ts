@@ -2,13 +2,28 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { chartPlans, measureCharts, planWithCopy } from '../../../scripts/measure/charts.ts';
+import {
+  chartPlans,
+  measureCharts,
+  plansWithValues,
+  planWithCopy,
+} from '../../../scripts/measure/charts.ts';
 import { parsePlan } from '../../../src/plan/parse.ts';
 import { openWorkspace } from '../../support/run-tool.ts';
 
 const read = (file) => readFileSync(join(import.meta.dirname, '../../..', file), 'utf8');
 const planText = (name) => read(`bench/charts/${name}.yaml`);
 const chartOf = ({ setup }) => setup.steps?.[0] ?? setup;
+
+function loggingCli(dir, ofSuite) {
+  const [cli, log, keep] = ['cli.cjs', 'log', 'keep'].map((name) => join(dir, name));
+  writeFileSync(
+    cli,
+    `require('fs').appendFileSync(${JSON.stringify(log)}, process.argv.slice(2).join(' ') + '\\n');
+    process.exit(process.argv[2] === 'suite' ? ${ofSuite} : 0);`,
+  );
+  return { cli, log, keep };
+}
 
 test.each(chartPlans())('%s pins its chart, claims all pods and has a node to lose', (name) => {
   expect(() => parsePlan(planText(name), name)).not.toThrow();
@@ -44,12 +59,7 @@ test.each([
   [2, 1],
 ])('a suite that exits with %i gives %i, and each call adds a repeat', (ofSuite, expected) => {
   using workspace = openWorkspace();
-  const [cli, log, keep] = ['cli.cjs', 'log', 'keep'].map((name) => join(workspace.dir, name));
-  writeFileSync(
-    cli,
-    `require('fs').appendFileSync(${JSON.stringify(log)}, process.argv.slice(2).join(' ') + '\\n');
-    process.exit(process.argv[2] === 'suite' ? ${ofSuite} : 0);`,
-  );
+  const { cli, log, keep } = loggingCli(workspace.dir, ofSuite);
   const name = 'groundhog2k-redis-sentinel';
   const args = [name, '--cli', cli, '--keep', keep];
   expect(measureCharts(args)).toBe(expected);
@@ -64,3 +74,28 @@ test.each([
   ]);
   expect(table).toContain(`compare ${join(keep, name)} --side-by-side`);
 });
+
+test('a plan with its values gets a row of its own, below that of its defaults', () => {
+  using workspace = openWorkspace();
+  const { cli, log, keep } = loggingCli(workspace.dir, 0);
+  const name = 'valkey-io-valkey-replicas';
+  const flags = ['--cli', cli, '--keep', keep];
+  expect(measureCharts(['spotahome-operator-sentinel', '--with-values', ...flags])).toBe(64);
+  expect(measureCharts([name, ...flags])).toBe(0);
+  expect(measureCharts([name, '--with-values', ...flags])).toBe(0);
+  const [byDefault, , withValues, table] = readFileSync(log, 'utf8').split('\n');
+  const row = join(keep, name);
+  expect(byDefault).not.toContain('--values');
+  expect(withValues).toContain(`/${name}.values.yaml --report-dir ${row}-values/1`);
+  expect(table).toContain(`compare ${row} ${row}-values --side-by-side`);
+});
+
+test.each(plansWithValues())(
+  'the manual links the values of %s, and has a run of each fault',
+  (name) => {
+    const page = read('docs/reference/charts.md');
+    expect(page).toContain(`(../../bench/charts/${name}.values.yaml)`);
+    const row = page.split('\n').find((line) => line.startsWith(`| ${name}-values |`));
+    expect(row?.match(/ 0 of [1-9] failed/g)).toHaveLength(6);
+  },
+);
