@@ -26,7 +26,7 @@ export type ChangeOptions = {
   readonly onProgress?: ((line: string) => void) | undefined;
   /** The path of a plan file, which the other options override. */
   readonly plan?: string | undefined;
-  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | undefined;
+  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-hardened" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-hardened" | "sentinel-proxy" | "standalone" | undefined;
   readonly manifests?: ReadonlyArray<string> | string | undefined;
   readonly chart?: string | undefined;
   readonly repo?: string | undefined;
@@ -122,6 +122,8 @@ export type ChangeResult = {
     readonly suppressed: ReadonlyArray<LintFinding>;
     /** What `--only-redis` left out, unsupported servers and hidden variables; one line each. */
     readonly notes?: ReadonlyArray<string> | undefined;
+    /** With `--state-only`: how many findings on the design were left out. */
+    readonly adviceCount?: number | undefined;
     /** The plan's `setup.assumes`. */
     readonly assumes?: ReadonlyArray<string> | undefined;
     /** No source was named, so the default shipped manifests were read. */
@@ -897,7 +899,7 @@ export type EditsOptions = {
   readonly onProgress?: ((line: string) => void) | undefined;
   /** The path of a plan file, which the other options override. */
   readonly plan?: string | undefined;
-  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | undefined;
+  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-hardened" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-hardened" | "sentinel-proxy" | "standalone" | undefined;
   readonly manifests?: ReadonlyArray<string> | string | undefined;
   readonly chart?: string | undefined;
   readonly repo?: string | undefined;
@@ -938,7 +940,7 @@ export type FixOptions = {
   readonly onProgress?: ((line: string) => void) | undefined;
   /** The path of a plan file, which the other options override. */
   readonly plan?: string | undefined;
-  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | undefined;
+  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-hardened" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-hardened" | "sentinel-proxy" | "standalone" | undefined;
   readonly manifests?: ReadonlyArray<string> | string | undefined;
   readonly chart?: string | undefined;
   readonly repo?: string | undefined;
@@ -1162,6 +1164,8 @@ export type LintResult = {
   readonly suppressed: ReadonlyArray<LintFinding>;
   /** What `--only-redis` left out, unsupported servers and hidden variables; one line each. */
   readonly notes?: ReadonlyArray<string> | undefined;
+  /** With `--state-only`: how many findings on the design were left out. */
+  readonly adviceCount?: number | undefined;
   /** The plan's `setup.assumes`. */
   readonly assumes?: ReadonlyArray<string> | undefined;
   /** No source was named, so the default shipped manifests were read. */
@@ -1177,6 +1181,7 @@ export type LiveOptions = {
   readonly auth?: string | undefined;
   readonly authUser?: string | undefined;
   readonly sentinelAuth?: string | undefined;
+  readonly stateOnly?: boolean | undefined;
   /** Aborting it rejects the call with an InterruptedError; a run heals and cleans up first. */
   readonly signal?: AbortSignal | undefined;
 };
@@ -1213,6 +1218,8 @@ export type LiveResult = {
       /** Null for `yes`. */
       readonly reason: null | string;
     };
+    /** Whether one of its workloads has not yet replaced all pods of an earlier revision. */
+    readonly rolling: boolean;
     /** The command that writes a plan to rehearse a failover on a copy. */
     readonly rehearse: string;
   }>;
@@ -1232,6 +1239,8 @@ export type LiveResult = {
   readonly suppressed: ReadonlyArray<LintFinding>;
   /** What `--only-redis` left out, unsupported servers and hidden variables; one line each. */
   readonly notes?: ReadonlyArray<string> | undefined;
+  /** With `--state-only`: how many findings on the design were left out. */
+  readonly adviceCount?: number | undefined;
   /** The plan's `setup.assumes`. */
   readonly assumes?: ReadonlyArray<string> | undefined;
   /** No source was named, so the default shipped manifests were read. */
@@ -1261,7 +1270,7 @@ export type Report = {
     readonly provider: "embedded" | "kind" | "kubeconfig";
     readonly kubernetes: string;
     readonly redis: string;
-    readonly topology: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | "unknown";
+    readonly topology: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-hardened" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-hardened" | "sentinel-proxy" | "standalone" | "unknown";
     readonly charts?: ReadonlyArray<{
       readonly name: string;
       readonly version: string;
@@ -1594,7 +1603,7 @@ export type Report = {
       readonly setString?: ReadonlyArray<string> | undefined;
       readonly setFile?: ReadonlyArray<string> | undefined;
       readonly releaseName?: string | undefined;
-      readonly topology: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | null;
+      readonly topology: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-hardened" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-hardened" | "sentinel-proxy" | "standalone" | null;
       readonly manifests: null | string;
       readonly render?: undefined | {
         readonly command: string;
@@ -2276,7 +2285,7 @@ export type RunOptions = {
   readonly onProgress?: ((line: string) => void) | undefined;
   /** The path of a plan file, which the other options override. */
   readonly plan?: string | undefined;
-  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | undefined;
+  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-hardened" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-hardened" | "sentinel-proxy" | "standalone" | undefined;
   readonly manifests?: ReadonlyArray<string> | string | undefined;
   readonly chart?: string | undefined;
   readonly repo?: string | undefined;
@@ -2295,7 +2304,7 @@ export type RunOptions = {
 export type SetupOptions = {
   /** The path of a plan file, which the other options override. */
   readonly plan?: string | undefined;
-  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-proxy" | "standalone" | undefined;
+  readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-hardened" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-hardened" | "sentinel-proxy" | "standalone" | undefined;
   readonly manifests?: ReadonlyArray<string> | string | undefined;
   readonly chart?: string | undefined;
   readonly repo?: string | undefined;
