@@ -14,7 +14,7 @@ import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
 import { planFrom } from '../../../../src/source/plan-from.ts';
 import { prepareSteps } from '../../../../src/source/prepare-steps.ts';
 import { objectsOf } from '../../../../src/source/source.ts';
-import { verifyPatch } from '../../../../src/trials/verify-fix.ts';
+import { verifyingFix } from '../../../../src/trials/verify-fix.ts';
 import { folderOf } from '../../kube/manifest-files.ts';
 import {
   namesOf,
@@ -148,15 +148,14 @@ test('the run that verifies a fix is not blocked by what was left out', async ()
   const patched = await fileOf([store({ spec: { replicas: 2 } }), service('store'), rest]);
   const draft = { plan: await planOf({ manifests: patched }) };
   let objects: readonly KubeObject[] = [];
-  const { verdict } = await verifyPatch(
-    await planOf({ manifests }),
-    { draft },
-    async (plan, read) => {
-      ({ objects } = await objectsOf(plan, { ...where, read }, {}));
-      return { report: { verdict: 'pass', reasons: [] }, failure: null };
-    },
-    new AbortController().signal,
-  );
+  const report = { verdict: 'pass', reasons: [], checks: [], faults: [] };
+  const launch = verifyingFix(async (plan, { read, verifyPatch }) => {
+    if (verifyPatch) return verifyPatch({ draft }, report);
+    ({ objects } = await objectsOf(plan, { ...where, read }, {}));
+    return { report, failure: null };
+  });
+  const { signal } = new AbortController();
+  const { verdict } = await launch(await planOf({ manifests }), { signal });
   expect(verdict).toBe('pass');
   expect(objects).toMatchObject([{ spec: { replicas: 2 } }, { kind: 'Service' }]);
 });
