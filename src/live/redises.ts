@@ -120,7 +120,7 @@ export function redisesOf(
     const servers = all.filter(({ pod }) => uids.has(pod.uid));
     const data = servers.filter(({ kind }) => kind === 'data');
     const workloads = [...new Set(servers.map(({ workload }) => workload))];
-    const strangers = labelled(pods.filter(({ metadata }) => !uids.has(metadata.uid ?? '')));
+    const otherPods = labelled(pods.filter(({ metadata }) => !uids.has(metadata.uid ?? '')));
     const otherServers = all.flatMap(({ pod }) => (uids.has(pod.uid) ? [] : pod));
     const ofData = labelled(data.map(({ workload }) => podOf(workload)));
     const layout = layoutOf(nodes, new Set(group.flatMap(({ nodeName }) => nodeName ?? [])));
@@ -131,8 +131,8 @@ export function redisesOf(
       namespace,
       workloads,
       selector:
-        selectorOf(labelled(workloads.map(podOf)), strangers) ??
-        selectorOf(ofData, strangers) ??
+        selectorOf(labelled(workloads.map(podOf)), otherPods) ??
+        selectorOf(ofData, otherPods) ??
         selectorOf(ofData, otherServers),
       owner: workloads.flatMap((one) => operatorOwner(one) ?? [])[0] ?? null,
       servers,

@@ -24,11 +24,11 @@ import {
   isRead,
   isUp,
   layoutName,
+  outsideSentinels,
   sentinelEntries,
   serverLabel,
   serversOf,
   splitBrains,
-  strangeSentinels,
   topologyIn,
   violationsIn,
   whyDown,
@@ -217,9 +217,9 @@ function sentinelVotes(redis: LiveRedis, { key, name, master }: LiveShard): Fail
     const mayWatch = !isRead(server) && whyDown(redis, server) === null;
     return mayWatch ? { server, needs: majorityOf(found.length), reaches: Infinity } : [];
   });
-  const hasStrangers =
-    strangeSentinels(redis).length > 0 || (watchers.length === 0 && master?.state?.isWatched);
-  if (hasStrangers) return unread(`Sentinels outside its pods watch ${name}`);
+  const hasOutsideSentinels =
+    outsideSentinels(redis).length > 0 || (watchers.length === 0 && master?.state?.isWatched);
+  if (hasOutsideSentinels) return unread(`Sentinels outside its pods watch ${name}`);
   if (watchers.length === 0) return no(`no Sentinel that runs watches ${name}`);
   const left = watchers.filter(({ server }) => server.pod.uid !== master?.pod.uid);
   const needs = Math.min(...(left.length > 0 ? left : watchers).map((one) => one.needs));

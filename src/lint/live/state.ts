@@ -116,7 +116,7 @@ export function byReason(
 }
 
 /** The Sentinels that this Redis's own list as up, and that are none of its own. */
-export function strangeSentinels(redis: LiveRedis): readonly Peer[] {
+export function outsideSentinels(redis: LiveRedis): readonly Peer[] {
   const own = serversOf(redis, 'sentinel');
   const nameless = own.filter(({ view }) => !view.sentinel?.myId);
   const listed = sentinelEntries(redis).flatMap(({ sentinels }) => sentinels);
@@ -134,11 +134,11 @@ export function foreignSentinels(
   all: readonly LiveRedis[],
 ): readonly { readonly text: string; readonly of: LiveRedis }[] {
   const listed = sentinelEntries(redis).flatMap(({ sentinels }) => sentinels.filter(isUp));
-  const strangers = strangeSentinels(redis);
+  const outside = outsideSentinels(redis);
   // A chart may give the same ids in each namespace, so only an id that is not our own counts.
   const isListed = ({ view }: LiveServer) =>
     listed.some((entry) => addressOf(entry) === view.address) ||
-    strangers.some(({ runId }) => runId === view.sentinel?.myId);
+    outside.some(({ runId }) => runId === view.sentinel?.myId);
   return all.flatMap((of) => {
     const pods = of === redis ? [] : serversOf(of, 'sentinel').filter(isListed);
     const names = firstFew(
@@ -158,13 +158,13 @@ export function gapIn(redis: LiveRedis): string | null {
   if (silent.length > 0) return silent.join('; ');
   const { servers: data, sentinels } = answersIn(redis.world);
   if (data.length === 0) return 'none of its data servers runs in this namespace';
-  const [peer] = strangeSentinels(redis);
+  const [peer] = outsideSentinels(redis);
   if (peer || (sentinels.length === 0 && servers.some(({ state }) => state?.isWatched))) {
     return `a Sentinel${peer ? ` at ${addressOf(peer)}` : ''} watches it that was not found among its pods`;
   }
   const ids = new Set(data.map(({ myId }) => myId));
-  const stranger = data
+  const unknownMaster = data
     .flatMap(({ nodes }) => nodes)
     .find((node) => node.slots.length > 0 && isUp(node) && !ids.has(node.id));
-  return stranger ? `the master at ${stranger.ip} was not found among its pods` : null;
+  return unknownMaster ? `the master at ${unknownMaster.ip} was not found among its pods` : null;
 }

@@ -24,7 +24,7 @@ function ruleOf(
 ): string | null {
   if (violation.kind === 'pod-not-ready' || violation.kind === 'link-down')
     return 'server-unhealthy';
-  if (code === 'master-service') return 'master-service-astray';
+  if (code === 'master-service') return 'master-service-wrong-endpoints';
   if (contradiction && splitBrains(redis).length > 0) return 'several-masters';
   if (
     violation.kind === 'sentinel-count' &&
@@ -81,7 +81,7 @@ const rules: readonly (Omit<LiveRule, 'of' | 'check'> & {
     more: balancedMasters,
   },
   {
-    id: 'master-service-astray',
+    id: 'master-service-wrong-endpoints',
     severity: 'error',
     description: "with --live, the master's Service leads to a replica or to no server",
     fix: { summary: "Repair whatever moves the Service's label or selector to the master's pod" },

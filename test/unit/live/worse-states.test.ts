@@ -277,7 +277,7 @@ describe("a run's checks", () => {
       const spec = { selector, ports: [{ port: 6379 }] };
       const objects = [{ apiVersion: 'v1', kind: 'Service', metadata: { name }, spec }];
       const result = await judged(worldOf(0, { pods }), { objects });
-      expect(said(result, 'master-service-astray')).toEqual(
+      expect(said(result, 'master-service-wrong-endpoints')).toEqual(
         message && expect.stringMatching(message),
       );
     },
