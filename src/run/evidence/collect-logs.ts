@@ -1,6 +1,7 @@
 import { describeError } from '../../model/errors.ts';
 import { type PodState, restartedContainer } from '../../model/kube/pod.ts';
 import type { PlacedPod, RunContext } from '../context.ts';
+import { recordingAtEnd } from '../watch/recorder.ts';
 import { livenessRestarts } from './liveness-restarts.ts';
 import {
   type ContainerLog,
@@ -36,15 +37,14 @@ export async function collectLogs(context: LogContext): Promise<void> {
   if (context.signal.aborted) start();
   else context.signal.addEventListener('abort', start, { once: true, signal: deadline.signal });
   const { events } = context.recorder;
-  // The observation has ended, and a later event would make it seem to have a gap.
-  const endUs = events.reduce((latest, { atUs }) => Math.max(latest, atUs), 0);
+  const record = recordingAtEnd(context.recorder);
   const [logs, warnings] = await readTrouble(context, deadline.signal);
   for (const log of logs) save(context, log, null);
   const hasFault = events.some(({ kind }) => kind === 'fault');
   const syncs = hasFault ? [] : syncExcerpts(context, logs, []);
   const repeats = repeatedErrorEvents(context, logs, events);
   for (const event of [...exitExcerpts(context, logs), ...syncs, ...repeats, ...warnings]) {
-    context.recorder.record(event, endUs);
+    record(event);
   }
 }
 

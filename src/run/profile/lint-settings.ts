@@ -19,6 +19,7 @@ import { resourcePlace } from '../../source/places.ts';
 import { factsOfServers } from '../../source/server-facts.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { Records } from '../evidence/records.ts';
+import { recordingAtEnd } from '../watch/recorder.ts';
 import { serverOf } from '../watch/world.ts';
 import { wasRaced } from './races.ts';
 
@@ -34,6 +35,7 @@ export function recordSettingFindings(
   setup: Setup,
   { recorder, redact }: Pick<Records, 'recorder' | 'redact'>,
 ): void {
+  const record = recordingAtEnd(recorder);
   try {
     const reports = reportedSettings(recorder.events, setup);
     recordReportedFacts(setup, reports, recorder);
@@ -46,11 +48,11 @@ export function recordSettingFindings(
       // Lint never sees an operator's workloads, so their findings do not depend on the faults.
       if (!setup.owners && isRaceRule(finding.id) && !wasRaced(finding.id, recorder.events))
         continue;
-      recorder.record({ kind: 'setting-finding', finding: redacted(finding, redact) });
+      record({ kind: 'setting-finding', finding: redacted(finding, redact) });
     }
   } catch (error) {
     const text = `the servers' settings were not linted: ${describeError(error)}`;
-    recorder.record({ kind: 'note', text });
+    record({ kind: 'note', text });
   }
 }
 
@@ -79,7 +81,7 @@ function recordReportedFacts(
   const servers = factsOfServers(setup, reports);
   if (!first || isDeepStrictEqual(first.servers, servers)) return;
   const { places, declared } = first;
-  recorder.record({ kind: 'places', places, servers, ...(declared && { declared }) });
+  recordingAtEnd(recorder)({ kind: 'places', places, servers, ...(declared && { declared }) });
 }
 
 /** The settings in the first profiles, which no fault has changed, and the Sentinels' at that time. */

@@ -130,6 +130,8 @@ export async function executeRun(
     } catch (error) {
       throw await rootCauseOfEnd(error, context);
     } finally {
+      // A later sample would prolong the run beyond its observation.
+      records.stopHostSampling();
       // The logs must be collected first, because they are gone with the pods.
       if (!records.disk.aborted) await collectLogs(context);
     }

@@ -6,7 +6,10 @@ export function startHostSampling(recorder: Pick<Recorder, 'record'>): () => voi
   const host = openHostLoad();
   const sample = () => recorder.record({ kind: 'host', ...host.sample() });
   const timer = setInterval(sample, 1000);
+  let isStopped = false;
   return () => {
+    if (isStopped) return;
+    isStopped = true;
     clearInterval(timer);
     sample();
     host.close();

@@ -53,3 +53,11 @@ export function openRecorder(
     },
   };
 }
+
+/** Records at the time of the latest event. Once the observation has ended, a later time would seem to be a gap in it. */
+export function recordingAtEnd(
+  recorder: Pick<Recorder, 'events' | 'record'>,
+): (body: EventBody) => void {
+  const endUs = recorder.events.reduce((latest, { atUs }) => Math.max(latest, atUs), 0);
+  return (body) => recorder.record(body, endUs);
+}

@@ -135,6 +135,16 @@ describe("lint's rules in a run", () => {
     return events.map(({ finding }) => finding).filter(({ id }) => id === 'server-daemonizes');
   }
 
+  test('do not prolong the run beyond its last observation', async () => {
+    const { setup } = await read({ manifests: file(`${resource}---\n${operator}`) });
+    const times = new Set();
+    const events = [9, 7].map((atUs) => ({ kind: 'note', atUs }));
+    const recorder = { events, record: (_, atUs) => times.add(atUs) };
+    const owned = { ...setup, objects: created, owners: new Map() };
+    recordSettingFindings(lintSettings, owned, { recorder, redact: (one) => one });
+    expect([...times]).toEqual([9]);
+  });
+
   test('name the declared resource above a nested one, unless it suppresses the rule', async () => {
     const [{ id, fix }] = await findings(created);
     expect(fix.place).toMatchObject({

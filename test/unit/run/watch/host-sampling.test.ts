@@ -13,6 +13,7 @@ test('the host is sampled once more when it is stopped, and never after', async 
     stop();
     expect(recorded).toHaveLength(3);
     vi.advanceTimersByTime(5000);
+    stop();
     expect(recorded).toHaveLength(3);
   } finally {
     vi.useRealTimers();
