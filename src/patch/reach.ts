@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { isTestHook } from '../kube/helm/chart-hooks.ts';
 import type { SourceIndex } from '../kube/resolved/objects.ts';
 import { isWorkload } from '../kube/resolved/objects.ts';
 import type { Origin } from '../kube/resolved/origin.ts';
@@ -50,10 +51,10 @@ export function reachOf(before: Source, after: Source, random: ReadonlySet<strin
   };
 }
 
-/** No run starts the hooks of later events, but production does. */
+/** No run starts the hooks of later events, but production does. A chart's tests serve no client. */
 function indexWithHooks({ objects, leftOut = [], laterHooks = [], chart }: Source): SourceIndex {
   const hooks = [laterHooks, chart?.laterHooks ?? [], chart?.beside.laterHooks ?? []].flat();
-  return indexWhole({ objects, leftOut: [...leftOut, ...hooks] });
+  return indexWhole({ objects, leftOut: [...leftOut, ...hooks.filter((one) => !isTestHook(one))] });
 }
 
 function affectedBy(index: SourceIndex, change: Origin): readonly KubeObject[] {

@@ -31,6 +31,12 @@ export function isLaterHook(object: KubeObject): boolean {
   return events.length > 0 && !events.some((event) => /^(pre|post|crd)-install$/.test(event));
 }
 
+/** Whether only `helm test` creates the object. */
+export function isTestHook(object: KubeObject): boolean {
+  const events = hookEvents(object);
+  return events.length > 0 && events.every((event) => event.startsWith('test'));
+}
+
 /** Whether a hook is a Secret or ConfigMap that each release writes anew, which needs no Helm. */
 export function isRewrittenHook(object: KubeObject): boolean {
   return (

@@ -1,7 +1,7 @@
 import { realpath } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Capabilities } from '../../kube/client/capabilities.ts';
-import { byHooks, hookEvents, skippedHookRemark } from '../../kube/helm/chart-hooks.ts';
+import { byHooks, isTestHook, skippedHookRemark } from '../../kube/helm/chart-hooks.ts';
 import {
   type ChartSource,
   type FetchedChart,
@@ -220,9 +220,7 @@ export function renderedChart(
     .split(/^(?=# Source: )/m)
     .filter((part) => /^# Source: [^/]+(\/charts\/[^/]+)*\/crds\//.test(part))
     .join('');
-  const tests = sorted.laterHooks.filter((hook) =>
-    hookEvents(hook).every((event) => event.startsWith('test')),
-  );
+  const tests = sorted.laterHooks.filter(isTestHook);
   return {
     ...{ release, objects, laterHooks: sorted.laterHooks, isLive: installer !== undefined },
     ...{ definitions, crds: parseManifests(definitions, given, parsing) },

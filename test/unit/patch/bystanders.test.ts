@@ -234,6 +234,14 @@ describe.skipIf(!(await findOnPath('helm', process.env)))('a chart', () => {
     expect(shared.added).not.toMatch(/appendfsync: "?everysec/);
   });
 
+  test.each([
+    ['test', inFile],
+    ['test,pre-upgrade', asFlag],
+  ])('counts a hook of %s as a reader only if a release runs it', async (events, change) => {
+    const hook = app({}).replace('name: app', `$&, annotations: { helm.sh/hook: "${events}" }`);
+    expect((await patched(chart('', neverSynced + store + hook))).added).toMatch(change);
+  });
+
   test('keeps a shared file that differs in every rendering', async () => {
     const values = 'conf: |\n  appendonly yes\n  appendfsync no\n';
     const own = configMap('# {{ randAlphaNum 9 }}', '{{- .Values.conf | nindent 4 }}') + store;
