@@ -25,6 +25,8 @@ interface ProgramResult {
 const maxSaidLength = 64_000;
 /** A shorter value is in a message by chance too often. */
 const minValueLength = 8;
+/** What `set -x` prints. A quoted argument can span lines. */
+const tracedCommand = /^(\++ (?:\w+=|\S+ ))(?:\\.|'[^']*'|.)+/gm;
 
 /** The caller checks the consent and chooses the variables. @throws the signal's reason */
 export async function runRepositoryProgram(
@@ -53,12 +55,18 @@ function withoutValues(
   redact: (text: string) => string,
 ): string {
   const assigned = [...text.matchAll(/^\++ \w+='?(.*?)'?$/gm)].map(([, value]) => value);
-  const hidden = [...Object.values(env), ...assigned]
+  const values = [...Object.values(env), ...assigned]
     .flatMap((value = '') => value.split(/\r?\n/))
     .filter((value) => value.length >= minValueLength && !(isAbsolute(value) && existsSync(value)))
-    .sort((a, b) => b.length - a.length)
-    .reduce((rest, value) => rest.replaceAll(value, redactionMark), text);
-  return redact(hidden)
-    .replace(/^(\++ (?:\w+=|\S+ ))(.+)/gm, `$1${redactionMark}`) // a line of `set -x`
+    .sort((a, b) => b.length - a.length);
+  const hide = (whole: string): string =>
+    values.reduce((rest, value) => rest.replaceAll(value, redactionMark), whole);
+  const linesOf = (hidden: string): string[] =>
+    hidden.replace(tracedCommand, `$1${redactionMark}`).split('\n');
+  // Where a value overlaps a secret, hiding one breaks the match of the other, so the orders differ.
+  const inOtherOrder = new Set(linesOf(hide(redact(text))));
+  return linesOf(redact(hide(text)))
+    .map((line) => (inOtherOrder.has(line) ? line : redactionMark))
+    .join('\n')
     .replace(/[\w+]{20,}/g, (word) => (/\d/.test(word) ? redactionMark : word));
 }

@@ -22,6 +22,21 @@ test.each([
   expect(await run(`exec >&2; ${script}`)).toMatchObject({ exitCode: 1, said });
 });
 
+test.each([
+  ['is the key of a secret', 'password', '--set auth.password=Xy7kq', undefined],
+  ['is part of a secret', 'production', 'production-Xy7kq', /production-Xy7kq/],
+  ['contains a secret', 'known Xy7kq', 'known Xy7kq', /known/],
+])('hides the line in which a variable %s', async (_, ANY, line, known) => {
+  const redact = known && ((text: string) => text.replace(known, '******'));
+  const script = `exec >&2; echo '${line}'; echo failed; false`;
+  expect((await run(script, { env: { ...env, ANY }, redact })).said).toBe('******\nfailed');
+});
+
+test('hides a traced argument of several lines', async () => {
+  const script = `bash -xc ': "a\ndsn: Xy7kq"'; echo failed >&2; false`;
+  expect((await run(script)).said).toBe('+ : ******\nfailed');
+});
+
 test('leaves the data as it is, and shows it only on request', async () => {
   const { stdout, said } = await run('echo $ANY; false');
   expect([String(stdout), said]).toEqual(['made-up-value\n', '']);
