@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
@@ -34,7 +35,7 @@ const role = {
   ],
 };
 const [serverAcl = [], sentinelAcl = []] = (manual.match(/^ACL SETUSER .*/gm) ?? []).map((line) =>
-  line.replace('PASSWORD', aclPassword).split(' '),
+  line.replace('HASH', hash('sha256', aclPassword)).split(' '),
 );
 
 /** By namespace, and that of the ACL user. */
