@@ -71,6 +71,12 @@ data:
       printf 'cluster-announce-ip %s\n' "$POD_IP"
     } > /run/redis/own.conf
 
+    # With appendonly, Redis would ignore this snapshot and start empty.
+    if [ -s /data/dump.rdb ] && [ ! -e /data/appendonlydir ]; then
+      echo 'the claim has only a snapshot from another set-up; install on new claims, and copy the data in' >&2
+      exit 1
+    fi
+
     # power-loss: the unsynced end of a file can come back as zeros, which Redis refuses to load.
     for file in /data/appendonlydir/*.incr.aof; do
       if [ -s "$file" ] && [ "$(tail -c 1 "$file" | od -An -tx1)" = ' 00' ]; then
@@ -341,7 +347,8 @@ spec:
                     app: redis-cluster
       containers:
         - name: redis
-          image: redis:8
+          # rolling-restart: a replica cannot load the copy of a newer minor version, so no pod may pull one alone.
+          image: redis:8.8
           command: [/conf/start.sh]
           args: [redis-server, /conf/redis.conf]
           # master-delete, node-drain, rolling-restart: a master hands over before it stops.

@@ -67,6 +67,8 @@ data:
     self=$(sed -n "s/^[^#]*[[:space:]]\($POD_NAME\.[^[:space:]]*\).*/\1/p" /etc/hosts | head -n 1)
     [ -n "$self" ] || { echo "/etc/hosts does not have the name of this pod" >&2; exit 1; }
     ordinal=${POD_NAME##*-}
+    # The Sentinels would go on counting an extra one after it has gone, and lose their majority.
+    [ "$ordinal" -lt "$REPLICAS" ] || { echo 'to scale, change REPLICAS together with replicas' >&2; exit 1; }
     ordinals() { seq 0 $((REPLICAS - 1)); }
     peer() { echo "${POD_NAME%-*}-$1.${self#*.}"; }
     others=$(for i in $(ordinals); do [ "$i" = "$ordinal" ] || peer "$i"; done)
@@ -88,9 +90,10 @@ data:
       done
     }
     # all-delete: the file of this pod's Sentinel may be the only record of the last failover.
+    # Only the pod's name counts, or a copy of the claim in another namespace would join the original.
     last_view() {
-      awk '$2 == "monitor" { m = $4 } $2 == "config-epoch" { e = $4 } END { if (m) print e + 0, m }' \
-        /data/sentinel/sentinel.conf 2>/dev/null
+      awk -v domain="${self#*.}" '$2 == "monitor" { split($4, name, ".") } $2 == "config-epoch" { e = $4 }
+        END { if (name[1]) print e + 0, name[1] "." domain }' /data/sentinel/sentinel.conf 2>/dev/null
     }
     newest() { { views; last_view; } | sort -rn | head -n 1; }
   redis.sh: |
@@ -99,6 +102,12 @@ data:
     # Starts the server in the role that the Sentinels give it. Silence never makes it the master, because a peer
     # that does not answer may have newer data.
     . /conf/common.sh
+
+    # With appendonly, Redis would ignore this snapshot and start empty.
+    if [ -s /data/dump.rdb ] && [ ! -e /data/appendonlydir ]; then
+      echo 'the claim has only a snapshot from another set-up; install on new claims, and copy the data in' >&2
+      exit 1
+    fi
 
     # power-loss: the unsynced end of a file can come back as zeros, which Redis refuses to load.
     for file in /data/appendonlydir/*.incr.aof; do
@@ -402,7 +411,8 @@ spec:
                     app: redis
       containers:
         - name: redis
-          image: redis:8
+          # rolling-restart: a replica cannot load the copy of a newer minor version, so no pod may pull one alone.
+          image: redis:8.8
           command: [/conf/redis.sh]
           args: [redis-server]
           # master-delete, node-drain, rolling-restart: a master hands over before it stops.
@@ -470,7 +480,7 @@ spec:
             - name: own
               mountPath: /run/redis
         - name: sentinel
-          image: redis:8
+          image: redis:8.8
           command: [/conf/sentinel.sh]
           args: [redis-server]
           env: *env

@@ -18,6 +18,11 @@ async function scriptOf(topology: TopologyName, name: string) {
   return String(asMap(config?.data)[name]);
 }
 
+/** The script with all its files in the working directory. */
+async function localScriptOf(topology: TopologyName, name: string) {
+  return (await scriptOf(topology, name)).replaceAll(/\/(conf|data|etc|run\/redis)\//g, './');
+}
+
 function sh(script: string, cwd: string, variables = {}) {
   const env = { PATH: process.env.PATH, ...variables };
   return spawnSync('sh', ['-c', script], { cwd, env, encoding: 'utf8', timeout: 120_000 });
@@ -68,13 +73,12 @@ describe.each([
   });
 
   /** Starts the second pod with this append-only file. No peer answers, and `true` is the server. */
-  async function start(aof: string, password: string) {
-    const local = async (name: string) =>
-      (await scriptOf(topology, name)).replaceAll(/\/(conf|data|etc|run\/redis)\//g, './');
-    const file = 'appendonlydir/appendonly.aof.1.incr.aof';
+  async function start(aof: string, password: string, file = 'appendonlydir/a.1.incr.aof') {
+    const local = (name: string) => localScriptOf(topology, name);
     const folder = await folderOf({
       'common.sh': await local('common.sh'),
       hosts: '10.0.0.1 redis-1.nodes\n',
+      'dump.rdb': 'of a full sync',
       [file]: aof,
     });
     const pod = { POD_NAME: 'redis-1', POD_IP: '10.0.0.1', REPLICAS: '3', MASTER_NAME: 'm' };
@@ -94,9 +98,35 @@ describe.each([
     expect(await start(before, 'p')).toMatchObject({ status: 0, aof });
   });
 
+  test('the start script refuses a claim with only a snapshot', async () => {
+    const stderr = expect.stringContaining('only a snapshot');
+    expect(await start('REDIS', 'p', 'dump.rdb')).toMatchObject({ status: 1, stderr });
+  });
+
   test.each(['', 'p\n'])('the start script refuses the password %j', async (password) => {
     const stderr = expect.stringContaining('empty or has a line break');
     expect(await start('', password)).toMatchObject({ status: 1, stderr });
+  });
+});
+
+describe('a pod of sentinel-hardened', () => {
+  async function lastView(pod: string) {
+    const folder = await folderOf({
+      hosts: `10.0.0.1 ${pod}.nodes.copy.svc\n`,
+      'sentinel/sentinel.conf':
+        'sentinel monitor m redis-1.nodes.production.svc 6379 2\nsentinel config-epoch m 4\n',
+    });
+    const script = `${await localScriptOf('sentinel-hardened', 'common.sh')}\nlast_view`;
+    return sh(script, folder, { POD_NAME: pod, REPLICAS: '3', REDISCLI_AUTH: 'p' });
+  }
+
+  test("looks for a copied claim's master in its own namespace", async () => {
+    expect((await lastView('redis-2')).stdout).toBe('4 redis-1.nodes.copy.svc\n');
+  });
+
+  test('refuses to start beyond REPLICAS', async () => {
+    const stderr = expect.stringContaining('change REPLICAS');
+    expect(await lastView('redis-3')).toMatchObject({ status: 1, stderr });
   });
 });
 
