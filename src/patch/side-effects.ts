@@ -11,7 +11,7 @@ import { serversOf } from '../source/server/server.ts';
 import type { Source } from '../source/source.ts';
 import { alignment } from './alignment.ts';
 import { applyEdits } from './edits.ts';
-import { readGoal, serverFor } from './goals/read-goal.ts';
+import { findCurrentServer, readGoal } from './goals/read-goal.ts';
 
 interface ValueDifference {
   /** The path in the new value; for a removal, in the old value. */
@@ -82,7 +82,7 @@ export function sideEffectsOf(
         ? { ...one, before: one.before.replaceAll(/^\s*(save (""|'')|appendonly no)\s*$/gm, '') }
         : one,
     );
-  const own = 'server' in goal ? serverFor(goal.server, after.objects) : null;
+  const own = 'server' in goal ? findCurrentServer(goal.server, after.objects) : null;
   const pods = [...serversOf(after.objects), ...(own ? [own] : [])].flatMap(
     ({ workload, containers }) => [
       { object: workload, path: ['spec', 'template'] },
@@ -137,7 +137,9 @@ function isRemoval({ before, after }: ValueDifference): boolean {
 function keepsOthers({ server, name }: SettingGoal, ...both: readonly Objects[]): boolean {
   const [old, now] = both.map(
     ({ objects }) =>
-      new Map(serverFor(server, objects)?.settings.directives.map((one) => [one.name, one.words])),
+      new Map(
+        findCurrentServer(server, objects)?.settings.directives.map((one) => [one.name, one.words]),
+      ),
   );
   // A chart may draw a new password at each rendering.
   return [...(old ?? [])].every(

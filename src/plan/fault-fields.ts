@@ -5,7 +5,7 @@ import type { Plan } from '../model/plan.ts';
 import { targetForms } from '../model/target.ts';
 import { choice, duration, flag, integer, listOf, paths, positive, text } from './codec/codec.ts';
 import { chartReference, chartValues, chartVersion, imagePair } from './codec/setup.ts';
-import { setupSteps } from './codec/setup-steps.ts';
+import { setupStepsCodec } from './codec/setup-steps.ts';
 import { faultName, type StepValues, steps } from './codec/steps.ts';
 import { target } from './codec/target.ts';
 import { field } from './field.ts';
@@ -170,7 +170,7 @@ export const faultFields = {
     path: 'faults.toSteps',
     flag: null,
     placeholder: null,
-    codec: setupSteps(),
+    codec: setupStepsCodec(),
     defaultText: 'the same steps',
     description: 'setup.steps after the upgrade, such as with a new version of the operator',
     of: (plan) => plan.faults.toSteps ?? null,

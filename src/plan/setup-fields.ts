@@ -11,7 +11,7 @@ import {
   imagePair,
   isDnsLabel,
 } from './codec/setup.ts';
-import { setupSteps } from './codec/setup-steps.ts';
+import { setupStepsCodec } from './codec/setup-steps.ts';
 import { certificateSource, keyPairSource } from './codec/tls.ts';
 import { field } from './field.ts';
 
@@ -329,7 +329,7 @@ export const setupFields = {
     path: 'setup.steps',
     flag: null,
     placeholder: null,
-    codec: setupSteps(),
+    codec: setupStepsCodec(),
     defaultText: null,
     description: 'what to install before your own manifests or chart, such as an operator',
     of: (plan) => (plan.setup.steps?.length ? plan.setup.steps : null),

@@ -27,12 +27,12 @@ export function readGoal(
     if (goal.kind === 'line') return readLine(goal, object);
     return limitsBudget(goal) ? readBudgetLimit(goal, object) : readValue(goal, object);
   }
-  const server = serverFor(goal.server, objects);
+  const server = findCurrentServer(goal.server, objects);
   if (server === null) return unreachable;
   switch (goal.kind) {
     case 'setting':
       return readSetting(goal, server, {
-        after: (edits) => serverFor(goal.server, applyEdits(objects, edits)),
+        after: (edits) => findCurrentServer(goal.server, applyEdits(objects, edits)),
         isPreferred,
       });
     case 'field':
@@ -45,7 +45,7 @@ export function readGoal(
     case 'spread':
       return readSpread(goal, server);
     case 'peers': {
-      const peers = goal.peers.flatMap((one) => serverFor(one, objects) ?? []);
+      const peers = goal.peers.flatMap((one) => findCurrentServer(one, objects) ?? []);
       return readPeers(server, peers, objects);
     }
     case 'budget':
@@ -77,7 +77,10 @@ export function objectFor(ref: ObjectRef, objects: readonly KubeObject[]): KubeO
 const serversRead = new WeakMap<readonly KubeObject[], Map<string, Server | null>>();
 
 /** Finds the server that `facts` describes in the current `objects`. */
-export function serverFor(facts: ServerFacts, objects: readonly KubeObject[]): Server | null {
+export function findCurrentServer(
+  facts: ServerFacts,
+  objects: readonly KubeObject[],
+): Server | null {
   const servers = serversRead.get(objects) ?? new Map<string, Server | null>();
   const { kind, name, namespace } = facts.workload;
   const key = [kind, name, namespace, facts.kind, facts.container].join();

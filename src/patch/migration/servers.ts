@@ -8,7 +8,7 @@ import { serversUnderTest } from '../../source/places.ts';
 import { likelyLines } from '../../source/server/likely.ts';
 import { type Server, serversOf } from '../../source/server/server.ts';
 import { serverFacts } from '../../source/server-facts.ts';
-import { serverFor } from '../goals/read-goal.ts';
+import { findCurrentServer } from '../goals/read-goal.ts';
 
 export interface Side {
   readonly server: Server;
@@ -41,7 +41,7 @@ export function serverChanges(
   );
   return servers.flatMap((server) => {
     const before = sideOf(server, old);
-    const after = before && sideOf(serverFor(before.facts, next), next);
+    const after = before && sideOf(findCurrentServer(before.facts, next), next);
     if (!before || !after) return [];
     const isOnePod = [before, after].every(({ facts }) => facts.replicas === 1 && !facts.nodesConf);
     return { name: before.facts.workload.name, before, after, isAlone: isOnePod && !replicates };

@@ -9,7 +9,7 @@ const stepKinds = ['manifests', 'chart', 'command'] as const;
  * `setup.steps`: what is created before the set-up, in this order; each step is awaited before the
  * next.
  */
-export function setupSteps(): Codec<readonly SetupStep[]> {
+export function setupStepsCodec(): Codec<readonly SetupStep[]> {
   return stepList<SetupStep>(
     {
       manifests: {

@@ -227,7 +227,10 @@ function writeOutage(report: Report): AnswerBody {
   };
 }
 
-/** The budget, and the figure that it applies to if that is another one. */
+/**
+ * Describes the outage budget. It limits the gap between acknowledged writes, even those that were
+ * later lost, so that gap is shown too where it differs from the RTO.
+ */
 function gapTexts({ operations }: Report, { ms }: Rto): readonly string[] {
   const acknowledged = formatMs(operations.longestOutageMs ?? 0);
   const budget = budgetTexts(operations);

@@ -104,7 +104,11 @@ export class Reading {
     return asMap(mapTexts(asMap(sops).mac === undefined ? value : rest, change));
   }
 
-  /** @param at where the text is named; `file` has it on its own lines, if it is a whole file */
+  /**
+   * Merges the YAML `text` into the release's values.
+   * @param at the position that refers to these values
+   * @param from has `file` if `text` is a whole file, so that a value is reported at its own line
+   */
   addValues(text: string, what: string, at: Position, from: ValuesOrigin = {}): void {
     const values = valuesOrProblem(text);
     if (typeof values === 'string') {

@@ -7,7 +7,7 @@ import { isRedisResource } from '../select/select-redis.ts';
 import { podsOf } from './planned-pods.ts';
 
 /** The largest request of a container, for each resource that is short. */
-export type Ceilings = Readonly<Record<string, string>>;
+export type MaxRequests = Readonly<Record<string, string>>;
 
 /** What kind's own pods request on a node, with room for the pods that a run adds later. */
 const resources = [
@@ -55,7 +55,7 @@ function admissionOf(
 export function requestCeilings(
   sides: readonly (readonly KubeObject[])[],
   nodes: readonly KubeObject[],
-): Ceilings {
+): MaxRequests {
   const workers = Math.max(1, nodes.length - 1);
   const podsBySide = sides.map((side) =>
     side.flatMap(podsOf).map(({ spec }) => containersOf(spec)),
@@ -87,7 +87,7 @@ export function requestCeilings(
  * Limits stay, and so does what a pod reads: a variable gets the original value, and a request that
  * a volume shows is not lowered. An object with nothing to lower is returned itself.
  */
-export function withLoweredRequests(object: KubeObject, ceilings: Ceilings): KubeObject {
+export function withLoweredRequests(object: KubeObject, ceilings: MaxRequests): KubeObject {
   const path = podTemplatePath(object);
   if (path === null) return object;
   const spec = asMap(valueAt(object, [...path, 'spec']));

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { openNodeTarget } from '../../../src/generator/node-target.ts';
 import { ownPattern } from '../../../src/workload/hit-counter.ts';
 import { classifyAnswer, type HttpAnswer } from '../../../src/workload/http-answer.ts';
-import { numberOn } from '../../../src/workload/http-counter/page/page-number.ts';
+import { readPageNumber } from '../../../src/workload/http-counter/page/page-number.ts';
 import { pageProtocol } from '../../../src/workload/http-counter/page/page-request.ts';
 import { openHttpTarget } from '../../../src/workload/undici-target.ts';
 
@@ -23,7 +23,7 @@ async function listening(server: Server | ReturnType<typeof createTcpServer>): P
 
 describe('an answer without our headers', () => {
   const classify = (status: number, body: string) =>
-    classifyAnswer({ status, headers: {} }, numberOn(body, /(\d[\d,]*) visits/));
+    classifyAnswer({ status, headers: {} }, readPageNumber(body, /(\d[\d,]*) visits/));
   test('2xx with a number is ok', () => {
     expect(classify(200, '1,234 visits')).toMatchObject({ outcome: 'ok', value: 1234 });
   });

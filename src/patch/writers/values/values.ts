@@ -19,7 +19,7 @@ import {
 import type { Server } from '../../../source/server/server.ts';
 import { alignment } from '../../alignment.ts';
 import { limitsBudget } from '../../goals/placement.ts';
-import { readGoal, serverFor } from '../../goals/read-goal.ts';
+import { findCurrentServer, readGoal } from '../../goals/read-goal.ts';
 import type { Candidate, Writer, WriterTask } from '../../ports.ts';
 import { blockYaml } from '../../yaml-splices.ts';
 import { appTemplateGuesses } from './app-template.ts';
@@ -57,7 +57,7 @@ const maxCandidates = 6;
 
 export const valuesWriter: Writer = async function* (task) {
   const { draft, source, goal, edits } = task;
-  const server = 'server' in goal ? serverFor(goal.server, source.objects) : null;
+  const server = 'server' in goal ? findCurrentServer(goal.server, source.objects) : null;
   const [edit] = edits ?? [];
   const object = server?.workload ?? (edit?.kind === 'create' ? edit.beside : edit?.origin.object);
   const origin = object && chartOriginOf(object);

@@ -1,7 +1,7 @@
 import type { DriverContext } from '../../driver.ts';
 import { addTo, candidateMasters, isNear, keysOfPage, readNumber } from './counter-keys.ts';
 import { getPage, type Site } from './get-page.ts';
-import { numberOn } from './page-number.ts';
+import { readPageNumber } from './page-number.ts';
 import { readCounters } from './scan-counters.ts';
 
 /** How long to wait for the number to grow, ms. A page may be cached for this long. */
@@ -153,7 +153,7 @@ async function requestUntilGrown(
   const values: number[] = [];
   for (let hits = 1; ; hits++) {
     const answer = await getPage(page, page.path, signal);
-    const value = answer.kind === 'page' ? numberOn(answer.body, page.pattern) : null;
+    const value = answer.kind === 'page' ? readPageNumber(answer.body, page.pattern) : null;
     if (value !== null) values.push(value);
     const [first = 0] = values;
     const grown = values.length >= minSamples && (values.at(-1) ?? 0) > first;

@@ -30,7 +30,7 @@ function growingNumbers(bodies: readonly string[], width: number): readonly Grow
   const [first = ''] = bodies;
   return [...new Set(patternsIn(first, width))].flatMap((pattern): Growing[] => {
     const search = new RegExp(pattern);
-    const values = bodies.flatMap((body) => numberOn(body, search) ?? []);
+    const values = bodies.flatMap((body) => readPageNumber(body, search) ?? []);
     const grows = values.every((value, at) => at === 0 || value > (values[at - 1] ?? 0));
     return values.length === bodies.length && values.length > 1 && grows
       ? [{ pattern, values }]
@@ -61,7 +61,7 @@ function words(text = ''): string {
 }
 
 /** The number in the pattern's first group (or in the whole match); null when there is none. */
-export function numberOn(body: string, pattern: RegExp): number | null {
+export function readPageNumber(body: string, pattern: RegExp): number | null {
   const match = pattern.exec(body);
   const digits = match ? wholeNumber(body, match).replaceAll(/[^\d]/g, '') : '';
   return digits !== '' && Number.isSafeInteger(Number(digits)) ? Number(digits) : null;

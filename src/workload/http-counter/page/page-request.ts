@@ -1,6 +1,6 @@
 import { classifyAnswer } from '../../http-answer.ts';
 import type { HttpProtocol, HttpRequest } from '../../http-target.ts';
-import { numberOn } from './page-number.ts';
+import { readPageNumber } from './page-number.ts';
 import { UserPattern } from './page-pattern.ts';
 import { pageText } from './page-text.ts';
 
@@ -78,7 +78,7 @@ export function pageProtocol(
     request: () => ({ ...pageRequest(page.path), headers: page.headers }),
     answer(response, body) {
       const text = pageText(body, response.headers['content-encoding']);
-      const answer = classifyAnswer(response, numberOn(text, page.pattern));
+      const answer = classifyAnswer(response, readPageNumber(text, page.pattern));
       return namesServer ? answer : { ...answer, node: null };
     },
     redirect({ path, headers }, response, redirects) {

@@ -2,7 +2,7 @@ import type { DriverContext } from '../../driver.ts';
 import { readNumber } from './counter-keys.ts';
 import { getPage } from './get-page.ts';
 import type { PageCounter, PageNumber, Unusable } from './page-key.ts';
-import { numberOn } from './page-number.ts';
+import { readPageNumber } from './page-number.ts';
 import { readCounters } from './scan-counters.ts';
 
 /** A Service picks a pod at random: so many requests all reach the same of two once in 65,000 times. */
@@ -45,7 +45,7 @@ async function sendRequests({ signal }: DriverContext, page: PageNumber): Promis
   let served = 0;
   for (let request = 0; request < requestCount; request++) {
     const answer = await getPage(site, page.path, signal);
-    if (answer.kind === 'page' && numberOn(answer.body, page.pattern) !== null) served++;
+    if (answer.kind === 'page' && readPageNumber(answer.body, page.pattern) !== null) served++;
   }
   return served;
 }

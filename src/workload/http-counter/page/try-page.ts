@@ -5,7 +5,7 @@ import { expiresInMs } from './counter-keys.ts';
 import { getPage, type Site, shortText } from './get-page.ts';
 import { identifyByRaising, keyOfPage, type PageCounter, type Unusable } from './page-key.ts';
 import { linksOf } from './page-links.ts';
-import { countingNumbers, numberOn } from './page-number.ts';
+import { countingNumbers, readPageNumber } from './page-number.ts';
 import { throwIfTooSlow, UserPattern } from './page-pattern.ts';
 import { pageRequest } from './page-request.ts';
 import { spreadCounter } from './spread-counter.ts';
@@ -128,7 +128,7 @@ async function patternsOf(
 ): Promise<readonly RegExp[] | Unusable> {
   const given = context.plan.load.pattern;
   const pattern = given === null ? ownPattern : new UserPattern(given);
-  if (numberOn(body, pattern) !== null) return [pattern];
+  if (readPageNumber(body, pattern) !== null) return [pattern];
   throwIfTooSlow(pattern);
   const shown = `shows ${shortText(body)}`;
   if (given !== null) {

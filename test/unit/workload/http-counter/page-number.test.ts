@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import {
   countingNumbers,
-  numberOn,
+  readPageNumber,
 } from '../../../../src/workload/http-counter/page/page-number.ts';
 import { pageText } from '../../../../src/workload/http-counter/page/page-text.ts';
 
@@ -10,7 +10,7 @@ describe('the number of a page that counts its hits', () => {
   const foundIn = (bodies: readonly string[]) => {
     const [first, ...others] = countingNumbers(bodies);
     for (const { values } of others) expect(values).toEqual(first?.values);
-    return bodies.map((body) => numberOn(body, new RegExp(first?.pattern ?? 'none')));
+    return bodies.map((body) => readPageNumber(body, new RegExp(first?.pattern ?? 'none')));
   };
 
   const shown = (text: string) => pageText(Buffer.from(text), undefined);
@@ -37,9 +37,9 @@ describe('the number of a page that counts its hits', () => {
   test('one alone is no number of another page: an error that comes with 200 has some too', () => {
     const [number] = countingNumbers(hit((n) => `${n}\n`));
     const search = new RegExp(number?.pattern ?? 'none');
-    expect(numberOn('error 500 at 12:30', search)).toBeNull();
-    expect(numberOn('hello\n4711\n', search)).toBe(4711);
-    expect(numberOn('1,234', search)).toBe(1234);
+    expect(readPageNumber('error 500 at 12:30', search)).toBeNull();
+    expect(readPageNumber('hello\n4711\n', search)).toBe(4711);
+    expect(readPageNumber('1,234', search)).toBe(1234);
   });
 
   test('over a change of length and a thousands separator', () => {
@@ -104,5 +104,5 @@ test.each<readonly [string, string, number]>([
   ['\\[(\\d+)', '[12,345]', 12],
   ['from (\\d+)', 'from 10.244.0.5', 10],
 ])('a pattern that was written for few: %s of %s', (pattern, body, value) => {
-  expect(numberOn(body, new RegExp(pattern))).toBe(value);
+  expect(readPageNumber(body, new RegExp(pattern))).toBe(value);
 });
