@@ -33,7 +33,7 @@ test.each([
 });
 
 test('hides a traced argument of several lines', async () => {
-  const script = `bash -xc ': "a\ndsn: Xy7kq"'; echo failed >&2; false`;
+  const script = `bash --norc -xc ': "a\ndsn: Xy7kq"'; echo failed >&2; false`;
   expect((await run(script)).said).toBe('+ : ******\nfailed');
 });
 
