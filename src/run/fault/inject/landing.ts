@@ -93,7 +93,12 @@ function extraTimeOf(context: TopologyContext, target: FaultTarget): () => numbe
   let hasBackedOff = false;
   return () => {
     const pod = context.recorder.world.pods.get(target.uid)?.pod;
-    hasBackedOff ||= pod?.containers.some(({ reason }) => reason === 'CrashLoopBackOff') ?? false;
+    // The kubelet names a back-off only at its next sync of the pod, and shows the exit until then.
+    hasBackedOff ||= (pod?.containers ?? []).some(
+      ({ name, state, reason, restarts }) =>
+        reason === 'CrashLoopBackOff' ||
+        (name === target.container && state === 'terminated' && restarts > 0 && !pod?.terminating),
+    );
     return Math.max(graceMs(context, target), hasBackedOff ? maxBackOffMs : 0);
   };
 }

@@ -29,10 +29,14 @@ async function landing(
   held: boolean,
   podAt: (seconds: number) => Partial<PodState> | null,
   runIdAt?: (seconds: number) => string | null,
+  restarts = 0,
 ) {
   let nowUs = 0;
   const recorded: EventBody[] = [];
-  const before = { ...podState(0, ipOf(0)), containers: [container('redis', 'running')] };
+  const before = {
+    ...podState(0, ipOf(0)),
+    containers: [{ ...container('redis', 'running'), restarts }],
+  };
   const context = {
     clock: {
       nowUs: () => nowUs,
@@ -105,6 +109,16 @@ test('waits out the kubelet’s backoff for a server that was killed often', asy
     detail: 'redis-0: run_id changed',
   });
   expect(await killed('ImagePullBackOff')).toMatchObject({ stage: 'missed' });
+});
+
+test.each([
+  [5, 'landed'],
+  [0, 'missed'],
+])('a kill after %i restarts, whose status names no back-off, has %s', async (restarts, stage) => {
+  const containers = [{ ...container('redis', 'terminated'), reason: 'Error', restarts }];
+  const podAt = () => ({ terminating: false, containers });
+  const runIdAt = (seconds: number) => (seconds < 161 ? null : 'after');
+  expect(await landing(false, podAt, runIdAt, restarts)).toMatchObject({ stage });
 });
 
 test.each<[string, ContainerState]>([
