@@ -1,7 +1,8 @@
 /**
  * `npm run measure -- variations [SEED...] [--seed N] [--runs N] [--jobs N] [--provider NAME]...
- * [--balanced] [--cli FILE] [--keep DIR] [--shrink] [--list]` runs generated set-ups whose verdict is known.
+ * [--balanced] [--crash] [--cli FILE] [--keep DIR] [--shrink] [--list]` runs generated set-ups whose verdict is known.
  * `--balanced` skips seeds, so that half of the runs are broken, and half have Sentinels or a cluster.
+ * `--crash` draws only healthy set-ups, half with Sentinels or a cluster, and runs `run --crash` on each.
  * With both providers each seed runs on each, and must have that verdict on both.
  * Exit 1 after a disagreement, or when more than 5 % of the runs prove nothing.
  */
@@ -14,6 +15,7 @@ import {
   balancedSeeds,
   describeVariation,
   drawVariation,
+  healthySeeds,
   shrink,
 } from '../../test/support/variations/draw.ts';
 import type { Judgement } from '../../test/support/variations/oracles.ts';
@@ -31,7 +33,7 @@ export async function measureVariations(args: string[]): Promise<number> {
   const runs = options.providers.flatMap((provider) =>
     options.seeds.map((seed) => ({
       provider,
-      variation: runnableHere(drawVariation(seed), provider, missing),
+      variation: runnableHere(drawVariation(seed, options), provider, missing),
     })),
   );
   for (const lack of missing) console.log(`not drawn: ${lack}`);
@@ -104,6 +106,7 @@ function parseOptions(args: string[]) {
       cli: { type: 'string' },
       keep: { type: 'string', default: 'reports/variations' },
       balanced: { type: 'boolean' },
+      crash: { type: 'boolean', default: false },
       shrink: { type: 'boolean' },
       list: { type: 'boolean' },
     },
@@ -123,9 +126,11 @@ function parseOptions(args: string[]) {
   }
   const first = positive('--seed', values.seed);
   const length = positive('--runs', values.runs);
-  const drawn = values.balanced
-    ? balancedSeeds(first, length)
-    : Array.from({ length }, (_, at) => first + at);
+  const choose = values.crash ? healthySeeds : values.balanced && balancedSeeds;
+  const drawn = choose ? choose(first, length) : Array.from({ length }, (_, at) => first + at);
   const seeds = positionals.length > 0 ? positionals.map((seed) => positive('seed', seed)) : drawn;
+  const broken = values.crash && seeds.find((seed) => drawVariation(seed).base.failingCheck);
+  if (broken)
+    throw new Error(`seed ${broken} draws a broken set-up, and --crash needs a healthy one`);
   return { ...values, seeds, providers, jobs: positive('--jobs', values.jobs) };
 }

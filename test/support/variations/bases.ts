@@ -5,7 +5,7 @@ import type { CheckId } from '../../../src/model/verdict/finding.ts';
 export interface Design {
   /** `replicated` is a fixed master with a replica, and nothing that promotes. */
   readonly topology: 'single' | 'replicated' | 'sentinel' | 'cluster';
-  /** The id of a row of the suite, or a fault that has none. */
+  /** The id of a row of the suite, a fault that has none, or `crashRow`. */
   readonly row: string;
   readonly storage: 'claim' | 'unused-claim' | 'empty-dir';
   readonly name: string;
@@ -192,6 +192,9 @@ export const bases: readonly Base[] = [
     failingCheck: 'identity-kept',
   },
 ];
+
+/** `run --crash`: the default deletions, and then a kill. */
+export const crashRow = 'delete-and-crash';
 
 export function canFailOver({ topology }: Design): boolean {
   return topology === 'sentinel' || topology === 'cluster';

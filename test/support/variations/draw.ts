@@ -1,7 +1,7 @@
 /** Draws a variation from a seed, and shrinks one. */
 import { hash } from 'node:crypto';
 import { type Random, seededRandom } from '../../../src/platform/random.ts';
-import { type Base, bases, canFailOver, type Design, plainDesign } from './bases.ts';
+import { type Base, bases, canFailOver, crashRow, type Design, plainDesign } from './bases.ts';
 import { changes } from './changes.ts';
 
 export interface Variation {
@@ -13,7 +13,7 @@ export interface Variation {
 
 const defaultRowChance = 0.45;
 
-export function drawVariation(seed: number): Variation {
+export function drawVariation(seed: number, { crash = false } = {}): Variation {
   // Each draw has its own stream, so a new change leaves the rest of every seed as it was.
   const stream = (name: string): Random =>
     seededRandom(hash('sha1', `${seed} ${name}`, 'buffer').readUInt32BE());
@@ -21,7 +21,8 @@ export function drawVariation(seed: number): Variation {
   const weighted = pick(bases.flatMap((one) => Array(one.weight).fill(one)) as [Base, ...Base[]]);
   const base = bases.find(({ name, chance = 0 }) => stream(name).next() < chance) ?? weighted;
   const design = { ...plainDesign, ...base.design };
-  const row = base.otherRows && next() >= defaultRowChance ? pick(base.otherRows) : design.row;
+  const drawnRow = base.otherRows && next() >= defaultRowChance ? pick(base.otherRows) : design.row;
+  const row = crash ? crashRow : drawnRow;
   const drawn = Object.entries(changes).flatMap(([name, { chance, fits, make }]) => {
     const random = stream(name);
     const isDrawn = random.next() < chance && (fits?.({ ...design, row }) ?? true);
@@ -43,6 +44,11 @@ export function balancedSeeds(first: number, count: number): number[] {
     if (left > 0) seeds.push(seed);
   }
   return seeds;
+}
+
+/** The healthy half of twice as many balanced seeds. */
+export function healthySeeds(first: number, count: number): number[] {
+  return balancedSeeds(first, 2 * count).filter((seed) => !drawVariation(seed).base.failingCheck);
 }
 
 export function designOf({ base, row, changes }: Variation): Design {

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
 import { battery } from '../../../src/model/suite.ts';
 import { seededRandom } from '../../../src/platform/random.ts';
-import type { Design } from './bases.ts';
+import { crashRow, type Design } from './bases.ts';
 import { objectsOf } from './objects.ts';
 
 export function writeSource(design: Design, dir: string): void {
@@ -51,17 +51,20 @@ export function flagsOf(design: Design, dir: string): string[] {
   const { row, release, outageBudgetSeconds } = design;
   const entry = battery.find(({ id }) => id === row) ?? { fault: row, hold: 'auto' };
   const hasProbe = design.web && !design.isOnlyRedis;
+  const isCrash = row === crashRow;
   const isShort = !design.hasDefaultLength;
   const flags = [
     release ? ['--chart', dir, '--release-name', release] : ['--manifests', dir],
     design.isOnlyRedis && ['--only-redis'],
-    row !== 'held-delete' && ['--fault', entry.fault],
+    isCrash ? ['--crash'] : row !== 'held-delete' && ['--fault', entry.fault],
     entry.hold === 'none' && ['--hold', 'none'],
     /^(node|zone)-/.test(row) && ['--zones', '3'],
     outageBudgetSeconds && ['--outage-budget', `${outageBudgetSeconds}s`],
     hasProbe && ['--probe', 'http://web/'],
     ['--rate', '40', '--client', 'none'],
-    isShort && ['--failovers', '1', '--data', '1Mi'],
+    // With --failovers, a run leaves the crash out.
+    isShort && !isCrash && ['--failovers', '1'],
+    isShort && ['--data', '1Mi'],
     isShort && design.topology === 'cluster' && ['--form', 'tool'],
     // A probe needs the whole hold, and a Deployment's pod cannot be held.
     isShort && row === 'held-delete' && !hasProbe && !design.isDeployment && ['--away', '2s'],

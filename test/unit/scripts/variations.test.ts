@@ -3,7 +3,14 @@ import type { Report } from '../../../src/model/report.ts';
 import type { StoredReport } from '../../support/run-tool.ts';
 import { bases } from '../../support/variations/bases.ts';
 import { changes } from '../../support/variations/changes.ts';
-import { balancedSeeds, drawVariation, shrink } from '../../support/variations/draw.ts';
+import {
+  balancedSeeds,
+  designOf,
+  drawVariation,
+  healthySeeds,
+  shrink,
+} from '../../support/variations/draw.ts';
+import { flagsOf } from '../../support/variations/folder.ts';
 import { judgeFigures, judgeVerdict } from '../../support/variations/oracles.ts';
 import type { Ack } from '../../support/variations/witness.ts';
 
@@ -17,10 +24,20 @@ test('the seeds of the quick tier draw every base and every change', () => {
 
 test('balanced seeds draw as many broken set-ups as healthy ones', () => {
   const groups = Map.groupBy(
-    balancedSeeds(500, 20).map(drawVariation),
+    balancedSeeds(500, 20).map((seed) => drawVariation(seed)),
     ({ base }) => `${'failingCheck' in base} ${/^(sentinel|cluster)/.test(base.name)}`,
   );
   expect([...groups.values()].map(({ length }) => length)).toEqual([5, 5, 5, 5]);
+});
+
+test('--crash draws healthy set-ups, and no flag that would leave the crash out', () => {
+  const crashes = healthySeeds(1, 25).map((seed) => drawVariation(seed, { crash: true }));
+  expect(crashes).toHaveLength(25);
+  for (const variation of crashes) {
+    expect(variation.base.failingCheck).toBeUndefined();
+    const flags = flagsOf(designOf(variation), '.');
+    expect(flags.filter((flag) => /^--(crash|fault|failovers)$/.test(flag))).toEqual(['--crash']);
+  }
 });
 
 test('a disagreement shrinks to its change within eight runs', async () => {
