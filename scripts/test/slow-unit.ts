@@ -63,6 +63,7 @@ export const slowUnit: string[] = [
   'cli/launcher',
   'cli/plan-command',
   'cli/released-folders',
+  'cli/released-init',
   'cli/released-reports',
   'cli/repository-programs',
   'cli/standard-input',

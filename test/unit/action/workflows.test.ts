@@ -10,6 +10,7 @@ import { actionInputs } from '../../../src/action/input-table.ts';
 import { actionOutputs } from '../../../src/action/outputs.ts';
 import { nightlyText, requiredCheck, workflowText } from '../../../src/init/workflow-file.ts';
 import { toolRepository } from '../../../src/model/repository.ts';
+import { releasedFiles } from '../cli/released-fixture.ts';
 
 /**
  * Goal: the workflows that people copy, and our own, are right and safe. Method: actionlint, and what
@@ -136,6 +137,15 @@ test.each(['redis-chaos.yml', 'redis-chaos-nightly.yml'])(
   "release 1.4.0's %s uses only inputs and outputs that still exist",
   (name) => {
     const text = read(`test/fixtures/released-workflows/c087de49/${name}`);
+    const others = complaints('workflows/nightly.yml', text).filter((one) => !/pinned/.test(one));
+    expect(others).toEqual([]);
+  },
+);
+
+test.each(['redis-chaos.yml', 'redis-chaos-nightly.yml'])(
+  "release 1.5.0's %s uses only inputs and outputs that still exist",
+  (name) => {
+    const text = releasedFiles('2f699c03-init')[`shop/.github/workflows/${name}`] ?? '';
     const others = complaints('workflows/nightly.yml', text).filter((one) => !/pinned/.test(one));
     expect(others).toEqual([]);
   },

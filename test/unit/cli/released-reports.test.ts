@@ -12,7 +12,7 @@ import { reportJsonSchema } from '../../../src/model/schema/report.ts';
 import { checkIds } from '../../../src/model/verdict/finding.ts';
 import { parsePlan } from '../../../src/plan/parse.ts';
 import { compareFolders } from '../../../src/stored/compare-folders.ts';
-import { releasedFiles, unpackReleased } from './released-fixture.ts';
+import { releasedFiles, shapeOf, unpackReleased } from './released-fixture.ts';
 
 /**
  * Reports that the releases wrote with `run --provider embedded --node-timeout 2s --rate 60 --seed 7`,
@@ -21,7 +21,8 @@ import { releasedFiles, unpackReleased } from './released-fixture.ts';
  * the lock example's cure at `--rate 30`, with event lines. That of 8d6c3605 is one failover of
  * `sentinel` at `--rate 30`, and that of 107f281d is the guide's shop, which fails and has a patch.
  * That of 5193963e is one failover of Sentinels, with the route of a left-out client.
- * That of c087de49 is one failover of `sentinel` at `--rate 30`.
+ * That of c087de49 is one failover of `sentinel` at `--rate 30`, as is that of 2f699c03, which was
+ * repeated. The drill is examples/restore/drill-sentinel.yaml.
  */
 const releases = [
   ['aa341914', 0],
@@ -33,6 +34,8 @@ const releases = [
   ['107f281d', 1],
   ['5193963e', 0],
   ['c087de49', 0],
+  ['2f699c03', 0],
+  ['2f699c03-drill', 0],
 ] as const;
 
 let dir: string;
@@ -95,6 +98,24 @@ describe.each(releases)('a report of %s', (name, exitCode) => {
 });
 
 describe('check', () => {
+  test.each(['2f699c03', '2f699c03-drill'])('reads all that %s stored', (name) => {
+    const folder = unpack(name);
+    const again = judgeStored(folder);
+    const { plan, faults, warnings } = stored(folder);
+    expect(again).toEqual(shapeOf(stored(folder)));
+    expect(again).toMatchObject({ plan, faults, warnings: warnings?.map(({ id }) => ({ id })) });
+  });
+
+  test('a drill of 2f699c03 neither needs nor claims the restart that it did not test', () => {
+    const folder = unpack('2f699c03-drill');
+    const restored = ({ checks }: Report) => checks.filter(({ id }) => id === 'backup-restored');
+    expect(restored(judgeStored(folder))).toEqual(restored(stored(folder)));
+    editEvents(folder, (events) =>
+      events.map((event) => (event.kind === 'drill-job' ? { ...event, outcome: 'failed' } : event)),
+    );
+    expect(verdicts(judgeStored(folder))).toContain('backup-restored fail');
+  });
+
   test('reads the event lines that bc32e25b stored', () => {
     const folder = unpack('bc32e25b');
     const again = judgeStored(folder);
@@ -164,13 +185,20 @@ describe('check', () => {
   });
 });
 
-test.each(['11f00d1b', '0e00f318', 'bc32e25b', '8d6c3605', '107f281d', '5193963e', 'c087de49'])(
-  'the plan of %s is read',
-  (name) => {
-    const { values } = parsePlan(releasedFiles(name)['plan.yaml'] ?? '', 'plan.yaml');
-    expect(values.rate).toBe(stored(unpack(name)).plan.load.rate);
-  },
-);
+test.each([
+  '11f00d1b',
+  '0e00f318',
+  'bc32e25b',
+  '8d6c3605',
+  '107f281d',
+  '5193963e',
+  'c087de49',
+  '2f699c03',
+  '2f699c03-drill',
+])('the plan of %s is read', (name) => {
+  const { values } = parsePlan(releasedFiles(name)['plan.yaml'] ?? '', 'plan.yaml');
+  expect(values.rate).toBe(stored(unpack(name)).plan.load.rate);
+});
 
 describe('compare and merge', () => {
   test('one failover is compared with the default of one, in both directions', () => {

@@ -1,0 +1,68 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { readInputs } from '../../../src/action/inputs.ts';
+import { faultsText } from '../../../src/model/fault-step.ts';
+import { chooseRows } from '../../../src/run/suite/choice.ts';
+import { readFacts } from '../../../src/run/suite/facts.ts';
+import { planFrom } from '../../../src/source/plan-from.ts';
+import { type FakeRunner, openRunner } from '../action/runner.ts';
+import { unpackReleased } from './released-fixture.ts';
+
+const cwd = process.cwd();
+const read = (path: string) => readFileSync(path, 'utf8');
+const action: { inputs: Record<string, { default?: string }> } = parse(
+  read(join(import.meta.dirname, '../../../action.yml')),
+);
+
+/**
+ * Each folder has an example and what `init` wrote for it. Its faults.json has the faults that the
+ * release planned on kind, for a run and for each row of the suite.
+ */
+describe.each(['shop', 'sentinel', 'cluster'])('what init of 2f699c03 wrote for %s', (name) => {
+  let runner: FakeRunner;
+  beforeEach(() => {
+    runner = openRunner();
+    process.chdir(join(unpackReleased('2f699c03-init', runner.dir), name));
+  });
+  afterEach(() => {
+    process.chdir(cwd);
+    runner[Symbol.dispose]();
+  });
+
+  /** @param evaluated the inputs that are expressions in the workflow */
+  async function stepOf(workflow: string, job: string, evaluated: Record<string, string>) {
+    const { steps } = parse(read(`.github/workflows/${workflow}.yml`), { schema: 'failsafe' }).jobs[
+      job
+    ];
+    for (const [input, spec] of Object.entries(action.inputs))
+      runner.with({ [input]: spec.default ?? '' });
+    runner.with({ ...steps.find(({ id = '' }) => id === 'chaos').with, ...evaluated });
+    const { planPath, source, suite } = readInputs();
+    return { plan: await planFrom(planPath, source, 'kind'), only: suite?.only ?? null };
+  }
+
+  test('the required check plans the same faults', async () => {
+    const { plan } = await stepOf('redis-chaos', 'redis-chaos', { base: 'HEAD^1' });
+    expect(plan.faults).toEqual(JSON.parse(read('faults.json')).run);
+    expect(faultsText(plan)).toBe('master-delete');
+  });
+
+  test('the nightly has the same rows, claims and faults', async () => {
+    const evaluated = { plan: '.github/redis-chaos.yaml', seed: '' };
+    const { plan, only } = await stepOf('redis-chaos-nightly', 'suite', evaluated);
+    const { signal } = new AbortController();
+    // Only a plan with steps reports progress here.
+    const facts = await readFacts(plan, {
+      runId: 'r',
+      stateDir: runner.dir,
+      progress: null as never,
+      signal,
+    });
+    const rows = chooseRows(facts.plan, facts, only)
+      .filter(({ obstacle }) => obstacle === null)
+      .map(({ id, claimed, plan: { faults } }) => ({ id, claimed, faults }));
+    expect(rows).toEqual(JSON.parse(read('faults.json')).rows);
+  });
+});
