@@ -74,7 +74,7 @@ export const builtLibraries = {
   'go-redis': {
     name: 'go-redis',
     language: 'go',
-    version: '9.24.0',
+    version: '9.24.1',
     optionNames: {
       cluster: [...goRedisOptions, 'MaxRedirects', 'ClusterStateReloadInterval'],
       sentinel: goRedisOptions,
