@@ -68,7 +68,11 @@ export function chooseTargets(
       targets = chooseIn(before);
     }
   } catch (error) {
-    if (choice.number === 1 || !(error instanceof InfrastructureError)) throw error;
+    // A repeat has the number of its first attempt.
+    const isFirst =
+      choice.number === 1 &&
+      !recorder.events.some((event) => event.kind === 'fault' && event.stage === 'injected');
+    if (isFirst || !(error instanceof InfrastructureError)) throw error;
     throw new NoFaultTarget(error.message, { cause: error });
   }
   const refused =
