@@ -72,7 +72,7 @@ data:
     } > /run/redis/own.conf
 
     # With appendonly, Redis would ignore this snapshot and start empty.
-    if [ -s /data/dump.rdb ] && [ ! -e /data/appendonlydir ]; then
+    if [ -s /data/dump.rdb ] && [ ! -e /data/appendonlydir ] && grep -q '^appendonly yes' /conf/redis.conf; then
       echo 'the claim has only a snapshot from another set-up; install on new claims, and copy the data in' >&2
       exit 1
     fi
@@ -141,13 +141,17 @@ data:
       return 1
     }
 
+    # The names follow from this pod's own, as the kubelet wrote it, so a renamed copy finds its own peers.
+    domain=$(sed -n "s/^[^#]*[[:space:]]$POD_NAME\.\([^[:space:]]*\).*/\1/p" /etc/hosts | head -n 1)
+    peers=$(for i in $(seq 0 $((REPLICAS - 1))); do echo "${POD_NAME%-*}-$i.$domain"; done)
+
     told=' '
-    left=$PEERS
+    left=$peers
     while [ "$left" != ' ' ] && [ -n "$left" ] || ! in_step; do
       sleep 1
       id=$(ask 127.0.0.1 cluster myid) || continue
       left=' '
-      for peer in $PEERS; do
+      for peer in $peers; do
         case "$told" in *" $peer "*) continue ;; esac
         line=$(ask "$peer" cluster nodes | grep "^$id ")
         case "$line" in
@@ -222,7 +226,8 @@ data:
     has loading:1 && exit 1
     # delete-with-claim: a node outside the cluster is ready only until there is one. It would mislead clients.
     if has cluster_slots_assigned:0; then
-      ! timeout 1 redis-cli -h redis-cluster cluster info 2>/dev/null | grep -q '^cluster_slots_assigned:[1-9]'
+      # The clients' Service has the StatefulSet's name.
+      ! timeout 1 redis-cli -h "${POD_NAME%-*}" cluster info 2>/dev/null | grep -q '^cluster_slots_assigned:[1-9]'
       exit
     fi
     has cluster_state:ok || exit 1
@@ -366,15 +371,12 @@ spec:
                 secretKeyRef:
                   name: redis-cluster-auth
                   key: password
-            # The names of all pods; with more replicas, more names.
-            - name: PEERS
-              value: >-
-                redis-cluster-0.redis-cluster-peers
-                redis-cluster-1.redis-cluster-peers
-                redis-cluster-2.redis-cluster-peers
-                redis-cluster-3.redis-cluster-peers
-                redis-cluster-4.redis-cluster-peers
-                redis-cluster-5.redis-cluster-peers
+            - name: REPLICAS # as above
+              value: '6'
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
           ports:
             - name: client
               containerPort: 6379

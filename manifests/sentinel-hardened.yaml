@@ -104,7 +104,7 @@ data:
     . /conf/common.sh
 
     # With appendonly, Redis would ignore this snapshot and start empty.
-    if [ -s /data/dump.rdb ] && [ ! -e /data/appendonlydir ]; then
+    if [ -s /data/dump.rdb ] && [ ! -e /data/appendonlydir ] && grep -q '^appendonly yes' /conf/redis.conf; then
       echo 'the claim has only a snapshot from another set-up; install on new claims, and copy the data in' >&2
       exit 1
     fi

@@ -73,12 +73,18 @@ describe.each([
   });
 
   /** Starts the second pod with this append-only file. No peer answers, and `true` is the server. */
-  async function start(aof: string, password: string, file = 'appendonlydir/a.1.incr.aof') {
+  async function start(
+    aof: string,
+    password: string,
+    file = 'appendonlydir/a.1.incr.aof',
+    appendOnly = 'yes',
+  ) {
     const local = (name: string) => localScriptOf(topology, name);
     const folder = await folderOf({
       'common.sh': await local('common.sh'),
       hosts: '10.0.0.1 redis-1.nodes\n',
       'dump.rdb': 'of a full sync',
+      'redis.conf': `appendonly ${appendOnly}\n`,
       [file]: aof,
     });
     const pod = { POD_NAME: 'redis-1', POD_IP: '10.0.0.1', REPLICAS: '3', MASTER_NAME: 'm' };
@@ -98,9 +104,10 @@ describe.each([
     expect(await start(before, 'p')).toMatchObject({ status: 0, aof });
   });
 
-  test('the start script refuses a claim with only a snapshot', async () => {
+  test('the start script refuses a claim with only a snapshot, unless Redis would load it', async () => {
     const stderr = expect.stringContaining('only a snapshot');
     expect(await start('REDIS', 'p', 'dump.rdb')).toMatchObject({ status: 1, stderr });
+    expect(await start('REDIS', 'p', 'dump.rdb', 'no')).toMatchObject({ status: 0 });
   });
 
   test.each(['', 'p\n'])('the start script refuses the password %j', async (password) => {

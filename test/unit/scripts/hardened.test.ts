@@ -111,7 +111,7 @@ describe.each(shells.map((shell) => [shell.join(' '), shell] as const))('in %s',
     ])(
       'the readiness probe on %s, among peers with %i slots, exits with %i',
       (own, slots, status) => {
-        const replies = `redis-cluster*) lines cluster_slots_assigned:${slots} ;; *) lines ${own} ;;`;
+        const replies = `'redis cluster info') lines cluster_slots_assigned:${slots} ;; *) lines ${own} ;;`;
         expect(run(shell, file, 'ready.sh', replies).status).toBe(status);
       },
     );
