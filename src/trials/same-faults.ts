@@ -1,6 +1,14 @@
 /** Whether a pass with the patch answers a run without it. */
 
-import { firstAttemptOf } from '../model/fault-step.ts';
+import {
+  appendsCrash,
+  crashStep,
+  type FaultPlan,
+  faultId,
+  firstAttemptOf,
+  hasDefaultCount,
+  stepsOf,
+} from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
@@ -32,11 +40,22 @@ export async function withSameFaults(
       name: `faults-of-${trial.name}`,
       purpose: 'the patched files with the very faults that failed',
     },
-    { ...patched, faults: trial.report.plan.faults },
+    { ...patched, faults: faultsToRepeat(trial) },
   );
   if (again.report.verdict !== 'pass') return requirePass(again);
   const note = `${passed.name} met other faults than ${trial.name}, so compare the figures of ${again.name}`;
   return { ...compareRuns(trial, again), notes: [note] };
+}
+
+/** A run adds a plain delete where the servers keep no data, so a patch that cures this needs it as a step. */
+function faultsToRepeat({ report: { plan, faults } }: Named): FaultPlan {
+  const [own] = stepsOf(plan.faults);
+  const holdOf = (number: number) =>
+    faults.find(({ id, name }) => id === faultId(number) && name === own.fault)?.hold;
+  const wasAdded = hasDefaultCount(plan.faults) && holdOf(1) === 'auto' && holdOf(2) === 'none';
+  if (!wasAdded) return plan.faults;
+  const crash = appendsCrash(plan) ? [crashStep] : [];
+  return { ...plan.faults, steps: [own, { ...own, hold: 'none' }, ...crash] };
 }
 
 /** A patch must not pass by meeting a milder fault, or by taking something out of the checks' sight. */
