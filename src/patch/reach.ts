@@ -113,7 +113,9 @@ function mayReadFile({ spec, files }: Container, file: string, values: readonly 
   // The loop also visits the files that it adds.
   for (const text of texts) {
     for (const [path, mounted] of unread) {
-      if (!text.includes(posix.basename(path))) continue;
+      // `proxy_init.sh` does not name `init.sh`.
+      const before = text.split(posix.basename(path)).slice(0, -1);
+      if (before.every((part) => /\w$/.test(part))) continue;
       unread.delete(path);
       texts.push(withoutComments(mounted.text));
     }

@@ -126,6 +126,10 @@ describe('a setting in a shared ConfigMap', () => {
   test.each([
     ['nothing else mounts it', ''],
     ['a pod names only another file', app({ start: 'app, /conf/app.conf' })],
+    [
+      'a pod names a file whose name only ends alike',
+      app({ start: 'app, /conf/app.conf, /own/my_redis.conf' }),
+    ],
     ['a variable has another key', app({ volume: null, more: fromKey('app.conf') })],
     [
       'a volume has only another key',
