@@ -1,5 +1,6 @@
 import { formatMs } from '../../model/duration.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
+import { markedText } from '../answers/marked.ts';
 import { escapedCell, joinBlocks } from '../markdown.ts';
 import { markdownTable, terminalTable } from '../tables/tables.ts';
 import { plural } from '../text/plural.ts';
@@ -55,9 +56,10 @@ function lossLines(runs: readonly MatrixRun[]): readonly string[] {
   );
   const counts = counted.flatMap(({ lost }) => lost ?? []);
   const isExact = counted.every(({ lostExact }) => lostExact);
+  const ofRepeats = runs.some((run) => run.hasRepeats && run.figures?.lost) ? ', with repeats' : '';
   const text =
     isExact || counts.some((count) => count > 0)
-      ? `${rangeText(counts, isExact, String)} lost`
+      ? `${rangeText(counts, isExact, String)} lost${ofRepeats}`
       : 'loss not measured';
   return [
     ...(counted.length > 0 ? [text] : []),
@@ -84,7 +86,8 @@ function outageLines(runs: readonly MatrixRun[]): readonly string[] {
     const times = all.map(({ ms }) => ms);
     const isExact = all.every(({ exact }) => exact);
     const held = all.some((one) => one.held) ? ' (held)' : '';
-    return `outage ${rangeText(times, isExact, formatMs)}${held}${via}`;
+    const mark = all.find(({ ms }) => ms === Math.max(...times))?.mark;
+    return `outage ${markedText(rangeText(times, isExact, formatMs) + held, mark)}${via}`;
   });
 }
 

@@ -1,10 +1,12 @@
 /** Several set-ups under the rows of the suite, with the repeats of a row in one cell. */
+
 import { UsageError } from '../../model/errors.ts';
 import type { FaultRecord } from '../../model/fault.ts';
+import { firstAttemptOf } from '../../model/fault-step.ts';
 import { type Report, standInsOf } from '../../model/report.ts';
 import { batteryIds, type SuiteRow } from '../../model/suite.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
-import { rtoOf } from '../answers/rto.ts';
+import { type Rto, rtoOf } from '../answers/rto.ts';
 import { isStarved } from '../compare/figures.ts';
 import { plainServiceOf } from '../compare/load-path.ts';
 import { setupName } from '../compare/side-by-side.ts';
@@ -26,6 +28,7 @@ export interface Outage {
   readonly exact: boolean;
   /** Whether the run itself kept the fault in force for a part of the time. */
   readonly held: boolean;
+  readonly mark?: Rto['mark'];
 }
 
 export interface MatrixRun extends Pick<SuiteRow, 'figures'> {
@@ -37,6 +40,8 @@ export interface MatrixRun extends Pick<SuiteRow, 'figures'> {
   readonly failures: readonly string[];
   /** Whether the run failed before the row's own fault, as in the failover that precedes a rollout. */
   readonly failedEarly: boolean;
+  /** Whether the run repeated a fault, so that its figures count several attempts. */
+  readonly hasRepeats?: boolean;
   /** The setting that ends an isolated master's writes, where the fault isolates one. */
   readonly writeFence?: FaultRecord['writeFence'];
   /** Empty unless the run was judged. */
@@ -111,6 +116,7 @@ function runOf({ row, report, folder }: FolderResult): MatrixRun {
     failures: distinct([...causes, ...shown.flatMap(({ id, cause }) => (cause ? [] : id))]),
     failedEarly:
       row.outcome === 'fail' && report?.faults.every(({ name }) => name !== row.fault) === true,
+    ...(report?.faults.some(({ id }) => id !== firstAttemptOf(id)) && { hasRepeats: true }),
     figures: row.figures,
     writeFence: report?.faults.find(({ name }) => name === row.fault)?.writeFence,
     outages: isJudged && report && row.figures?.outageMs != null ? outagesOf(report) : [],
@@ -126,7 +132,7 @@ function outagesOf(report: Report): readonly Outage[] {
       ? { service, ms: outage.ms, exact: outage.ended, held }
       : [],
   );
-  return [{ service, ms: rto.ms, exact: rto.atLeast === null, held }, ...routes];
+  return [{ service, ms: rto.ms, exact: rto.atLeast === null, held, mark: rto.mark }, ...routes];
 }
 
 function testedText(results: readonly FolderResult[]): string {

@@ -156,6 +156,19 @@ describe('a cell', () => {
     expect(lost).toMatch(new RegExp(`^≥?${wiped.operations.lost} lost$`));
   });
 
+  test('says if its figures count a repeated or stalled attempt', () => {
+    const faults = [...lossy.faults, { ...lossy.faults[0], id: 'f1.2' }];
+    expect(cell(repeats({ ...lossy, faults }))?.[1]).toMatch(/ lost, with repeats$/);
+    expect(cell(repeats(lossy))?.[1]).toMatch(/ lost$/);
+    const part = { ...lossy.operations, probes: [], workloads: [] };
+    const parts = { marked: part, unmarked: part };
+    const attempts = {
+      marks: lossy.faults.map(({ id }) => ({ faultId: id, stalled: true })),
+      ...parts,
+    };
+    expect(cell(repeats({ ...lossy, attempts }))?.at(-1)).toContain('host stalled');
+  });
+
   test("says if a run failed before the column's fault", () => {
     const faults = failed.faults.map((one) => ({ ...one, name: 'replica-delete' }));
     expect(cell(repeats({ ...failed, faults }))).toEqual([

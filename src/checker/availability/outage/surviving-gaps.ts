@@ -160,10 +160,11 @@ function heldMsOf(run: RunIndex, records: readonly FaultRecord[], gap: WriteGap)
     const waited = ({ timeline: { lastAckMs, firstAckMs, promotedMs } }: FaultRecord) =>
       (lastAckMs === null || firstAckMs === null || firstAckMs >= Math.floor(releaseMs)) &&
       (promotedMs === null || (lastAckMs !== null && releaseMs - promotedMs > afterPromotionMs));
-    // A joint group's hold may be what put off the promotion.
+    // The hold of a joint group, or of all pods, may be what put off the promotion.
+    const holdsSuccessors = traits?.joint || findFault(name).class === 'all';
     const wasPutOff = ({ timeline }: FaultRecord): boolean =>
       (timeline.promotedMs ?? 0) > releaseMs;
-    const isByHold = masters.some(waited) || (traits?.joint && masters.some(wasPutOff));
+    const isByHold = masters.some(waited) || (holdsSuccessors && masters.some(wasPutOff));
     if (masters.length > 0 && !isByHold) return [];
     return Math.round(releaseMs - Math.max(gap.fromUs, beginUs) / 1000);
   });

@@ -327,6 +327,7 @@ describe('the longest gap between surviving writes, where requests fail from 10 
     ['a new master refused none', {}, [record({ promotedMs: 15_000, lastAckMs: null })], undefined],
     ['writes waited for a late promotion', {}, [late], undefined],
     ['a joint group put off a promotion', joint, [early, late], 15_000],
+    ['all pods were held until before a promotion', { fault: { name: 'all-delete' } }, [late], 15_000],
     ['a joint group put off none', joint, [early], undefined],
   ])('how much is blamed on a hold until 25 s if %s', (_, change, records, heldMs) => {
     const { run } = scene({ requests, fault: heldUntil(25) }, change);
