@@ -160,13 +160,10 @@ describe('a cell', () => {
     const faults = [...lossy.faults, { ...lossy.faults[0], id: 'f1.2' }];
     expect(cell(repeats({ ...lossy, faults }))?.[1]).toMatch(/ lost, with repeats$/);
     expect(cell(repeats(lossy))?.[1]).toMatch(/ lost$/);
-    const part = { ...lossy.operations, probes: [], workloads: [] };
-    const parts = { marked: part, unmarked: part };
-    const attempts = {
-      marks: lossy.faults.map(({ id }) => ({ faultId: id, stalled: true })),
-      ...parts,
-    };
-    expect(cell(repeats({ ...lossy, attempts }))?.at(-1)).toContain('host stalled');
+    const part = { ...passed.operations, probes: [], workloads: [] };
+    const marks = passed.faults.map(({ id }) => ({ faultId: id, stalled: true }));
+    const attempts = { marks, marked: part, unmarked: part };
+    expect(cell(repeats({ ...passed, attempts }))?.at(-1)).toMatch(/^outage .* \(host stalled\)$/);
   });
 
   test("says if a run failed before the column's fault", () => {
