@@ -83,7 +83,7 @@ return this.#isTooSlow}exec(page){this.#context.search=()=>super.exec(page);let 
 {timeout:limitMs})}catch(error2){if(error2.code!=="ERR_SCRIPT_EXECUTION_TIMEOUT")throw error2;let{user,system}=process.cpuUsage(start);this.#isTooSlow=(user+system)/
 1e3>=limitMs}return null}};function isTooSlow(pattern){return pattern instanceof UserPattern&&pattern.isTooSlow}function throwIfTooSlow(pattern){if(isTooSlow(pattern))
 throw new UsageError(`--pattern ${pattern.source} takes too long: more than ${formatMs(limitMs)} of CPU for one page. Remove nested repetition such as (.*)* and\
- a leading .*; the words next to the number are enough, as in '(\\d+) visits'`)}var number=String.raw`\d{1,2}(?:,\d\d)+,\d{3}|\d+(?:[.,'’ \u00a0\u2009\u202f]\d{3})*`;function numberOn(body,pattern){let match=pattern.exec(body),digits=match?wholeNumber(body,match).replaceAll(/[^\d]/g,""):"";return digits!==""&&Number.isSafeInteger(
+ a leading .*; the words next to the number are enough, as in '(\\d+) visits'`)}var number=String.raw`\d{1,2}(?:,\d\d)+,\d{3}|\d+(?:[.,'’ \u00a0\u2009\u202f]\d{3})*`;function readPageNumber(body,pattern){let match=pattern.exec(body),digits=match?wholeNumber(body,match).replaceAll(/[^\d]/g,""):"";return digits!==""&&Number.isSafeInteger(
 Number(digits))?Number(digits):null}var groupsAfter=/^(?:[,.'’\u00a0\u2009\u202f]\d{3})+(?!\d|[.,]\d)/,groupsBefore=/(?<![\d.,'’])\d{1,3}(?:[,.'’\u00a0\u2009\u202f]\d{3})*[,.'’\u00a0\u2009\u202f]$/,
 maxGroupChars=16;function wholeNumber(body,match){let found2=match[1]??match[0];if(found2.length>3||!/^\d+$/.test(found2)||/^\s*[[{]/.test(body))return found2;let start=match.
 index+match[0].indexOf(found2),end=start+found2.length,after=groupsAfter.exec(body.slice(end,end+maxGroupChars))?.[0]??"";return`${found2.length===3?groupsBefore.
@@ -99,7 +99,7 @@ return status<300||status>=400||typeof location!="string"?null:pathOn(location,a
 flat()].flatMap((text2,at)=>at===0?text2.split("; "):text2.split(";")[0]??"");return[...new Map(pairs.filter(pair=>pair.includes("=")).map(pair=>[pair.split("=")[0],
 pair.trim()])).values()].join("; ")}function pageProtocol(page,namesServer=!0){return{spec:{kind:"page",path:page.path,headers:page.headers,pattern:page.pattern.
 source,isUserPattern:page.pattern instanceof UserPattern,namesServer},request:()=>({...pageRequest(page.path),headers:page.headers}),answer(response,body){let text2=pageText(
-body,response.headers["content-encoding"]),answer=classifyAnswer(response,numberOn(text2,page.pattern));return namesServer?answer:{...answer,node:null}},redirect({
+body,response.headers["content-encoding"]),answer=classifyAnswer(response,readPageNumber(text2,page.pattern));return namesServer?answer:{...answer,node:null}},redirect({
 path,headers},response,redirects){let at={origin:page.origin,path,host:headers.host},next=nextPath(response.status,response.headers.location,at);if(next===null||
 redirects===maxRedirects)return null;let cookie=cookiesAfter(headers.cookie??"",response.headers["set-cookie"]);return{method:"GET",path:next,headers:cookie===""?
 headers:{...headers,cookie}}}}}function protocolFrom(spec,origin){switch(spec.kind){case"hit-counter":return{protocol:hitCounterProtocol(spec.headers)};case"jobs":return{protocol:jobProtocol(
