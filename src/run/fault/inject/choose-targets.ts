@@ -3,7 +3,7 @@ import { majorityRefusal } from '../../../fault/majority.ts';
 import { keepsVictimsToItself, overlapRefusal } from '../../../fault/together.ts';
 import { InfrastructureError, UnfitTargetError } from '../../../model/errors.ts';
 import type { FaultTarget } from '../../../model/fault.ts';
-import { type FaultStep, stepsOf } from '../../../model/fault-step.ts';
+import { appendsCrash, type FaultStep, isCrash, stepsOf } from '../../../model/fault-step.ts';
 import type { TargetSpec } from '../../../model/target.ts';
 import { companionsOf, proxyOf } from '../../../source/parts/services/proxy.ts';
 import type { WorldState } from '../../../topology/state.ts';
@@ -14,15 +14,17 @@ import { serverIn } from '../../watch/world.ts';
 /**
  * The default target. Successive faults rotate through the shards, except when only one key is
  * counted (the user's app), where a fault on another shard would go unnoticed, and when the
- * topology needs several faults in a row (Sentinel).
+ * topology needs several faults in a row (Sentinel). The appended crash hits the deleted master's
+ * successor, because no other default fault restarts a server from the files of a replica.
  */
 export function aimOf(
-  { setup, topology }: TopologyContext,
+  { plan, setup, topology }: TopologyContext,
   fault: Fault,
   step: FaultStep,
   number: number,
 ): TargetSpec | null {
   if (step.target !== null || fault.aims === 'itself') return step.target;
+  if (appendsCrash(plan) && isCrash(plan.faults, step.fault)) return null;
   const rotate = number > 1 && setup.app.own && topology.failovers === 1;
   return rotate ? { kind: 'each-master' } : null;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../../src/model/errors.ts';
 import { NoFaultTarget } from '../../../../../src/run/context.ts';
-import { chooseTargets } from '../../../../../src/run/fault/inject/choose-targets.ts';
+import { aimOf, chooseTargets } from '../../../../../src/run/fault/inject/choose-targets.ts';
 
 const injected = { kind: 'fault', faultId: 'f1', stage: 'injected' };
 const fault = {
@@ -17,4 +17,23 @@ test.each([
 ])('without a fit target, %s', (_, number, events, error) => {
   const context = { recorder: { events, world: {} }, setup: { objects: [] } };
   expect(() => chooseTargets(context, [], fault, { number }, [])).toThrow(error);
+});
+
+test.each([
+  ["the appended crash hits the first fault's shard", 'process-kill', {}, null],
+  ['the plain delete hits the next shard', 'master-delete', {}, { kind: 'each-master' }],
+  [
+    'a chosen kill hits the next shard',
+    'process-kill',
+    { name: 'process-kill', failovers: 3 },
+    { kind: 'each-master' },
+  ],
+])('%s', (_, name, chosen, aim) => {
+  const faults = { name: 'master-delete', failovers: null, crash: true, ...chosen };
+  const context = {
+    plan: { faults, provider: { name: 'embedded' } },
+    setup: { app: { own: true } },
+    topology: { failovers: 1 },
+  };
+  expect(aimOf(context, {}, { fault: name, target: null }, 2)).toEqual(aim);
 });
