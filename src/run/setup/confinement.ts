@@ -8,10 +8,12 @@ import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isPodOf, type PodState, restartsOf, workloadOf } from '../../model/kube/pod.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
+import { probeFields } from '../../source/server/probe-facts.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { PreparedStep } from '../../source/step.ts';
 import { chooseProvider } from '../../source/target/choose-provider.ts';
 import type { RunContext } from '../context.ts';
+import { recordingAtEnd } from '../watch/recorder.ts';
 
 export interface Declared {
   readonly plan: Plan;
@@ -30,7 +32,7 @@ export function declaredObjects({ setup, steps }: Declared): readonly KubeObject
   ];
 }
 
-/** @throws UsageError for a drill with any gap, and for another confined plan with a remote volume on kind */
+/** @throws UsageError for a drill with any gap, and for another confined plan on kind whose kubelet would connect outside */
 export async function refuseGaps(declared: Declared, signal: AbortSignal): Promise<void> {
   const { plan, setup } = declared;
   const objects = declaredObjects(declared);
@@ -47,10 +49,10 @@ export async function refuseGaps(declared: Declared, signal: AbortSignal): Promi
   const mayHaveDriver = plan.setup.steps || objects.some(({ kind }) => kind === 'CSIDriver');
   const harmless = mayHaveDriver ? localVolumes : [...localVolumes, 'csi'];
   const [remote] = plan.provider.confine
-    ? objects.flatMap((one) => remoteVolume(one, harmless))
+    ? objects.flatMap((one) => [...remoteVolume(one, harmless), ...remoteHandler(one)])
     : [];
   if (remote !== undefined && (await chooseProvider(plan, signal, setup)) === 'kind')
-    throw new UsageError(`provider.confine cannot keep a node from a mount, and ${remote}`);
+    throw new UsageError(`provider.confine cannot block a node's own connections, and ${remote}`);
 }
 
 /** What would get past the confinement that a plan asks for, and what to do about it. */
@@ -80,14 +82,39 @@ function gapsOf({ provider }: Plan, objects: readonly KubeObject[]): readonly st
 
 function gapsOfObject(object: KubeObject): readonly string[] {
   const pod = isWorkload(object) ? podSpecOf(object) : {};
-  const isPrivileged = [...asList(pod.containers), ...asList(pod.initContainers)].some(
+  const isPrivileged = containerSpecs(object).some(
     (container) => valueAt(container, ['securityContext', 'privileged']) === true,
   );
   return pod.hostNetwork === true || (pod.hostPID === true && isPrivileged)
     ? [
         `${objectName(object)} can use the network of its node; turn hostNetwork and hostPID off for the test`,
       ]
-    : remoteVolume(object);
+    : [...remoteVolume(object), ...remoteHandler(object)];
+}
+
+function containerSpecs(object: KubeObject): readonly unknown[] {
+  const pod = isWorkload(object) ? podSpecOf(object) : {};
+  return [...asList(pod.containers), ...asList(pod.initContainers)];
+}
+
+const hostPaths = [
+  ...probeFields.map((probe) => [probe]),
+  ['lifecycle', 'postStart'],
+  ['lifecycle', 'preStop'],
+].flatMap((handler) => ['httpGet', 'tcpSocket'].map((action) => [...handler, action, 'host']));
+/** No host means the pod, and each of the others means its node. */
+const localHost = /^(|localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
+
+/** The kubelet sends the request of a probe or hook, through the node's network. */
+function remoteHandler(object: KubeObject): readonly string[] {
+  const path = hostPaths.find((one) =>
+    containerSpecs(object).some((spec) => !localHost.test(String(valueAt(spec, one) ?? ''))),
+  );
+  return path
+    ? [
+        `${objectName(object)} has its node connect to the host in ${path.join('.')}; remove that probe or hook for the test`,
+      ]
+    : [];
 }
 
 /** The kubelet mounts a volume through the node's network, so only these kinds stay inside. */
@@ -146,7 +173,7 @@ export async function confine(
         pod: pod ? { name, uid, workload: workloadOf(pod), runs: runs(pod) } : null,
       };
     });
-    recorder.record({ kind: 'confinement', gaps: [...gaps], refused });
+    recordingAtEnd(recorder)({ kind: 'confinement', gaps: [...gaps], refused });
   };
   let readings = Promise.resolve();
   const unsubscribe = recorder.subscribe((event) => {
@@ -160,7 +187,7 @@ export async function confine(
       await readings.then(read).catch((error: unknown) => {
         if (signal.aborted) return;
         gaps.add(`its rules could not be confirmed at the end (${describeError(error)})`);
-        recorder.record({ kind: 'confinement', gaps: [...gaps], refused: [] });
+        recordingAtEnd(recorder)({ kind: 'confinement', gaps: [...gaps], refused: [] });
       });
     },
   };

@@ -72,10 +72,32 @@ test.each([remote, object('Pod', { volumes: [{ name: 'backup', nfs: {} }] })])(
   },
 );
 
-async function recorded(values, readConfinement) {
+test.each([
+  ['containers', 'lifecycle.preStop.httpGet.host'],
+  ['containers', 'readinessProbe.tcpSocket.host'],
+  ['initContainers', 'startupProbe.httpGet.host'],
+])('a confined plan on kind must not name an outside host in %s: %s', async (list, path) => {
+  const naming = (host) => [
+    object('Pod', {
+      [list]: [path.split('.').reduceRight((inner, key) => ({ [key]: inner }), host)],
+    }),
+  ];
+  const outside = await declared({ confine: true }, naming('192.0.2.1'));
+  await expect(refuseGaps(outside, signal)).rejects.toThrow(path);
+  expect(confinementGaps(outside, 'kind').join()).toContain(path);
+  await refuseGaps(await declared({}, naming('192.0.2.1')), signal);
+  for (const host of [undefined, '', 'localhost', '127.0.0.1'])
+    await refuseGaps(await declared({ confine: true }, naming(host)), signal);
+});
+
+async function recorded(values, readConfinement, told = ({ gaps }, _atUs) => gaps.join()) {
   const seen = [];
   const provider = { name: 'kind', confine: async () => seen.push('rules'), readConfinement };
-  const recorder = { record: ({ gaps }) => seen.push(gaps.join()), subscribe: () => () => {} };
+  const recorder = {
+    events: [{ atUs: 7 }],
+    record: (...event) => seen.push(told(...event)),
+    subscribe: () => () => {},
+  };
   const context = { provider, recorder, progress: { say() {} }, signal };
   await (await confine(context, await declared(values)))?.[Symbol.asyncDispose]();
   return seen;
@@ -92,6 +114,13 @@ test("an operator's pod shows a gap, and so do rules that cannot be read", async
   expect(
     (await recorded({ confine: true }, () => Promise.reject(new Error('no table')))).at(-1),
   ).toContain('could not be confirmed');
+});
+
+test.each([
+  ['reading', async () => ({ refused: [], pods: [], volumes: [] })],
+  ['failed reading', () => Promise.reject(new Error('no table'))],
+])('the last %s does not prolong the run beyond its observation', async (_, read) => {
+  expect((await recorded({ confine: true }, read, (_, atUs) => atUs)).at(-1)).toBe(7);
 });
 
 const type = 'LoadBalancer';
