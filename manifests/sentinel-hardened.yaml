@@ -118,7 +118,7 @@ data:
 
     began=$(date +%s)
     waited() { [ $(($(date +%s) - began)) -ge "$1" ]; }
-    has_data() { [ -e /data/appendonlydir ]; }
+    has_data() { [ -e /data/appendonlydir ] || [ -s /data/dump.rdb ]; }
     has_successor() {
       for host in $others; do cli -h "$host" info replication; done | grep -qE '^(role:master|slave_priority:[1-9])'
     }

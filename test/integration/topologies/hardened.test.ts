@@ -131,6 +131,25 @@ describe('a pod of sentinel-hardened', () => {
     expect((await lastView('redis-2')).stdout).toBe('4 redis-1.nodes.copy.svc\n');
   });
 
+  test.each([
+    ['resumes as the master from its snapshot', 'REDIS', 'the master is this server'],
+    ['does not resume as the master without data', '', 'waiting for the other pods'],
+  ])('without an append-only file %s', async (_, snapshot, said) => {
+    const folder = await folderOf({
+      'common.sh': await localScriptOf('sentinel-hardened', 'common.sh'),
+      hosts: '10.0.0.1 redis-0.nodes\n',
+      'redis.conf': 'appendonly no\n',
+      'dump.rdb': snapshot,
+    });
+    // Every Sentinel names this pod, no server answers, and the first pause ends the script.
+    const answers = `timeout() { case $* in
+      *get-master-addr-by-name*) echo redis-0.nodes ;; *'sentinel master'*) printf 'config-epoch\\n1\\n' ;; esac; }`;
+    const start = await localScriptOf('sentinel-hardened', 'redis.sh');
+    const script = `${answers}\nsleep() { kill $$; }; set -- true\n${start}`;
+    const pod = { POD_NAME: 'redis-0', REPLICAS: '3', MASTER_NAME: 'm', REDISCLI_AUTH: 'p' };
+    expect(sh(script, folder, pod).stdout).toContain(said);
+  });
+
   test('refuses to start beyond REPLICAS', async () => {
     const stderr = expect.stringContaining('change REPLICAS');
     expect(await lastView('redis-3')).toMatchObject({ status: 1, stderr });
