@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { redactionMark } from '../model/text/hidden-values.ts';
+import { escapesPattern } from '../model/text/secret-encodings.ts';
 import { redactByPattern } from '../model/text/secret-patterns.ts';
 import { type ProcessOptions, runProcess } from './process.ts';
 
@@ -25,6 +26,8 @@ interface ProgramResult {
 const maxSaidLength = 64_000;
 /** A shorter value is in a message by chance too often. */
 const minValueLength = 8;
+/** The pattern of a longer value could be too large to compile. */
+const maxPatternLength = 1000;
 /** What `set -x` prints. A quoted argument can span lines. */
 const tracedCommand = /^(\++ (?:\w+=|\S+ ))(?:\\.|'[^']*'|.)+/gm;
 
@@ -58,9 +61,10 @@ function withoutValues(
   const values = [...Object.values(env), ...assigned]
     .flatMap((value = '') => value.split(/\r?\n/))
     .filter((value) => value.length >= minValueLength && !(isAbsolute(value) && existsSync(value)))
-    .sort((a, b) => b.length - a.length);
+    .sort((a, b) => b.length - a.length)
+    .map((value) => (value.length > maxPatternLength ? value : RegExp(escapesPattern(value), 'g')));
   const hide = (whole: string): string =>
-    values.reduce((rest, value) => rest.replaceAll(value, redactionMark), whole);
+    values.reduce<string>((rest, value) => rest.replaceAll(value, redactionMark), whole);
   const linesOf = (hidden: string): string[] =>
     hidden.replace(tracedCommand, `$1${redactionMark}`).split('\n');
   // Where a value overlaps a secret, hiding one breaks the match of the other, so the orders differ.

@@ -8,6 +8,7 @@ import {
   urlPattern,
 } from '../model/text/hidden-values.ts';
 import { cautiousPasswordWord } from '../model/text/password-names.ts';
+import { encodingsOf, escapesPattern } from '../model/text/secret-encodings.ts';
 import { escaped } from '../model/text/secret-patterns.ts';
 import {
   commandSecrets,
@@ -16,7 +17,6 @@ import {
   urlPassword,
 } from './command-secrets.ts';
 import type { Redact } from './redact.ts';
-import { encodingsOf, escapesPattern } from './secret-encodings.ts';
 
 /** The probe to show or store: without its query values, header values, body and passwords. */
 export function hideProbeSecrets(probe: ProbePlan, redact: Redact): ProbePlan {

@@ -1,10 +1,10 @@
 import type { EventBody } from '../model/event.ts';
 import { hideSecretsOfUrls, redactionMark } from '../model/text/hidden-values.ts';
+import { encodingsOf, escapesPattern } from '../model/text/secret-encodings.ts';
 import { escaped, redactByPattern } from '../model/text/secret-patterns.ts';
 import { hideRequestSecrets } from './command-secrets.ts';
 import { mapFields, sentenceFields } from './event-fields.ts';
 import { hidingLiterals } from './literals.ts';
-import { encodingsOf, escapesPattern } from './secret-encodings.ts';
 import type { Secrets } from './secrets.ts';
 import { redactWeak } from './weak-passwords.ts';
 

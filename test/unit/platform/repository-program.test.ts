@@ -32,6 +32,16 @@ test.each([
   expect((await run(script, { env: { ...env, ANY }, redact })).said).toBe('******\nfailed');
 });
 
+test.each([
+  ['for a shell', 'dollar$sign&amp', String.raw`dollar\$sign\&amp`],
+  ['for JSON', 'quote"zebra', String.raw`quote\"zebra`],
+  ['for a URL', 'at@sign/slash', 'at%40sign%2Fslash'],
+  ['not at all, and very long', 'a-'.repeat(20_000), 'a-'.repeat(20_000)],
+])('hides a variable that is escaped %s', async (_, ANY, shown) => {
+  const { said } = await run(`echo 'got ${shown}' >&2; false`, { env: { ...env, ANY } });
+  expect(said).toBe('got ******');
+});
+
 test('hides a traced argument of several lines', async () => {
   const script = `bash --norc -xc ': "a\ndsn: Xy7kq"'; echo failed >&2; false`;
   expect((await run(script)).said).toBe('+ : ******\nfailed');

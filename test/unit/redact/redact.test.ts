@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { EventBody } from '../../../src/model/event.ts';
+import { encodingsOf } from '../../../src/model/text/secret-encodings.ts';
 import { redactByPattern } from '../../../src/model/text/secret-patterns.ts';
 import { redactError, redactEvent, redactor } from '../../../src/redact/redact.ts';
-import { encodingsOf } from '../../../src/redact/secret-encodings.ts';
 import { hideSecretForms } from '../../../src/redact/secret-lines.ts';
 import { secretsOf } from '../../../src/redact/secrets.ts';
 

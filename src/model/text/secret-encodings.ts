@@ -1,4 +1,4 @@
-import { escaped } from '../model/text/secret-patterns.ts';
+import { escaped } from './secret-patterns.ts';
 
 const escapable = /[^a-zA-Z\d]/gu;
 /** A value with more such characters is a file, whose pattern would be slow to compile. */
