@@ -2,6 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunEvent } from '../../../src/model/event.ts';
+import { isShipped } from '../../../src/model/plan.ts';
 import {
   readReport,
   runTool,
@@ -29,7 +30,7 @@ export async function runForVerdict(
   const { report, events } = undecided;
   const starved = starvation(events);
   if (starved === null) return first;
-  const roomy = withMoreRoom(args);
+  const roomy = withMoreRoom(args, isShipped(report.plan.setup));
   console.log(
     `undecided on a busy machine (${starved}): ${report.reasons.join('; ')}\n` +
       `again, with more room: redis-k8s-chaos ${roomy.join(' ')}`,
@@ -70,8 +71,10 @@ export function worstLagMs(events: readonly RunEvent[]): number {
 }
 
 /** Half the load; where the set-up is ours, a node timeout that a busy machine does not reach either. */
-export function withMoreRoom(args: readonly string[]): readonly string[] {
-  const ours = !args.includes('--manifests');
+export function withMoreRoom(
+  args: readonly string[],
+  ours = !args.includes('--manifests'),
+): readonly string[] {
   const given = (flag: string) => {
     const at = args.indexOf(flag);
     return at < 0 ? null : (args[at + 1] ?? null);

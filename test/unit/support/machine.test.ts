@@ -152,4 +152,5 @@ test('more room: half the load, and twice the node timeout of a set-up that is o
   expect(of('run --manifests a.yaml --form tool')).toBe(
     'run --manifests a.yaml --form tool --rate 100',
   );
+  expect(withMoreRoom(['run', 'plan.yaml'], false).join(' ')).toBe('run plan.yaml --rate 100');
 });
