@@ -63,7 +63,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     "'variations', '--balanced'",
   ],
   'docker build -t example-celery:1 .': ['examples/celery/app.yaml', 'image: example-celery:1'],
-  'npm run test:known-bad -- --jobs 4': [
+  'npm run test:known-bad -- --jobs 3': [
     'test/integration/faults/known-bad.test.ts',
     'testKnownBad',
   ],
