@@ -154,6 +154,28 @@ export function containerContract(bench: Workbench): void {
     expect(containerOf(statusOf(pod))?.restartCount).toBe(0);
   });
 
+  test("a probe's delay counts from the container's start, not from the startup probe's success", async () => {
+    const labels = bench.owns('delayed');
+    const noting = (name: string) => ({
+      exec: { command: ['sh', '-c', `[ -f /tmp/${name} ] || date +%s > /tmp/${name}`] },
+      initialDelaySeconds: 12,
+      periodSeconds: 1,
+      timeoutSeconds: 20,
+    });
+    const probes = { startupProbe: noting('startup'), livenessProbe: noting('liveness') };
+    await bench.apply(barePod('delayed', labels, { containers: [shell(idle, probes)] }));
+    await bench.ready('delayed');
+    let seconds: number[] = [];
+    await bench.until('the first liveness probe', async () => {
+      const noted = await bench.sh('delayed', 'cat /tmp/startup /tmp/liveness || true');
+      seconds = noted.split('\n').map(Number);
+      return seconds.length === 2 || noted;
+    });
+    const [startup = Number.NaN, liveness = Number.NaN] = seconds;
+    // The gap is about one period. A second delay would make it at least 12 s.
+    expect(liveness - startup).toBeLessThan(12);
+  });
+
   test('readiness follows its probe both ways, over HTTP and TCP too', async () => {
     const labels = bench.owns('probed');
     const server =

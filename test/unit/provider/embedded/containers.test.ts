@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { startProbes } from '../../../../src/provider/embedded/agent/container/container-probes.ts';
 import {
   containerEnvironment,
   podField,
@@ -321,6 +322,7 @@ function probing(probe: object, eager: boolean) {
   let ok = false;
   const stop = startProbe({
     probe,
+    containerStartMs: performance.now(),
     eager,
     attempt: async () => {
       attempts.push(performance.now() - startMs);
@@ -385,3 +387,38 @@ test('nothing is tried before initialDelaySeconds, nor after the probe is stoppe
   await vi.advanceTimersByTimeAsync(10_000);
   expect(attempts).toHaveLength(before);
 });
+
+test.each([
+  ['a part of the delay remains', 20, 30_000],
+  ['the delay is over', 40, 41_000],
+])(
+  "probe delays count from the container's start, when after the startup probe %s",
+  async (_, startupSeconds, livenessAtMs) => {
+    const containerStartMs = performance.now();
+    const startupProbe = { initialDelaySeconds: startupSeconds };
+    const livenessProbe = { initialDelaySeconds: 30 };
+    const readinessProbe = { initialDelaySeconds: 30 };
+    const firstMs = new Map<object, number>();
+    await vi.advanceTimersByTimeAsync(5000); // a postStart hook
+    const probes = startProbes({
+      store: fakeCluster().store,
+      pod: podWith(),
+      container: { ...container, startupProbe, livenessProbe, readinessProbe },
+      containerStartMs,
+      attempt: async (probe) => {
+        // Eager attempts begin a few milliseconds after the delay.
+        const atMs = Math.floor((performance.now() - containerStartMs) / 1000) * 1000;
+        if (!firstMs.has(probe)) firstMs.set(probe, atMs);
+        return { ok: true, message: '' };
+      },
+      onStarted: () => {},
+      onReady: () => {},
+      onDead: () => {},
+    });
+    await vi.advanceTimersByTimeAsync(90_000);
+    probes.stop();
+    expect(firstMs.get(startupProbe)).toBe(startupSeconds * 1000);
+    expect(firstMs.get(readinessProbe)).toBe(Math.max(30, startupSeconds) * 1000);
+    expect(firstMs.get(livenessProbe)).toBe(livenessAtMs);
+  },
+);

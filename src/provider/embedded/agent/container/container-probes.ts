@@ -8,6 +8,8 @@ interface ContainerProbesOptions {
   readonly store: ObjectStore;
   readonly pod: Pod;
   readonly container: Container;
+  /** When the container started, by `performance.now()`. */
+  readonly containerStartMs: number;
   readonly attempt: (
     probe: Probe,
     timeoutMs: number,
@@ -42,6 +44,7 @@ export function startProbes(options: ContainerProbesOptions): ContainerProbes {
     if (ended || (leaving && !readiness)) return;
     const stop = startProbe({
       probe,
+      containerStartMs: options.containerStartMs,
       eager: name !== 'Liveness',
       attempt: (timeoutMs, signal) => options.attempt(probe, timeoutMs, signal),
       onFailure: (message) =>

@@ -220,6 +220,7 @@ export class ContainerRunner {
   async #afterStart(instance: Instance): Promise<void> {
     const { node, pod, container } = this.#options;
     const startedAt = node.store.now();
+    const containerStartMs = performance.now();
     const hook = container.lifecycle?.postStart;
     if (hook) {
       const ended = new AbortController();
@@ -242,6 +243,7 @@ export class ContainerRunner {
       store: node.store,
       pod,
       container,
+      containerStartMs,
       attempt: (probe, timeoutMs, signal) => attempt({ pod, exec }, probe, timeoutMs, signal),
       onStarted: () => this.#record.set({ started: true }),
       onReady: (ready) => this.#record.set({ ready }),

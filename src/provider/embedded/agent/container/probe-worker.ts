@@ -3,6 +3,8 @@ import type { AttemptOutcome } from './probe-attempt.ts';
 
 interface ProbeWorkerOptions {
   readonly probe: Probe;
+  /** When the container started, by `performance.now()`. The probe's delay counts from then. */
+  readonly containerStartMs: number;
   readonly attempt: (timeoutMs: number, signal: AbortSignal) => Promise<AttemptOutcome>;
   /** Called with the probe's first result and whenever it changes. */
   readonly onResult: (ok: boolean, message: string) => void;
@@ -25,7 +27,10 @@ const relistMs = 1000;
  */
 export function startProbe(options: ProbeWorkerOptions): () => void {
   const { probe } = options;
-  const delayMs = (probe.initialDelaySeconds ?? 0) * 1000;
+  const startMs = performance.now();
+  // A postStart hook or a startup probe may have used up some or all of the delay.
+  const dueMs = options.containerStartMs + (probe.initialDelaySeconds ?? 0) * 1000;
+  const delayMs = Math.max(0, dueMs - startMs);
   // Kubernetes takes 0 for the default.
   const periodMs = (probe.periodSeconds || 10) * 1000;
   const timeoutMs = (probe.timeoutSeconds || 1) * 1000;
@@ -58,8 +63,7 @@ export function startProbe(options: ProbeWorkerOptions): () => void {
     });
 
   const run = async () => {
-    const startMs = performance.now();
-    const firstCountedMs = delayMs + (delayMs === 0 ? Math.min(periodMs, relistMs) : 0);
+    const firstCountedMs = Math.max(delayMs, Math.min(periodMs, relistMs));
     if (options.eager && successes <= 1) {
       for (const at of eagerMs) {
         if (delayMs + at >= firstCountedMs + relistMs || result === true) break;
