@@ -173,6 +173,35 @@ test('a short loss of power: the same pod, restarted, at another address', async
   });
 });
 
+test('a reboot keeps the files and modes of an emptyDir on disk, and empties one in memory', async () => {
+  await bench.apply(
+    barePod('rebooted', bench.owns('rebooted'), {
+      securityContext: { fsGroup: 2000 },
+      volumes: [
+        { name: 'disk', emptyDir: {} },
+        { name: 'memory', emptyDir: { medium: 'Memory' } },
+      ],
+      containers: [
+        shell(idle, {
+          volumeMounts: ['disk', 'memory'].map((name) => ({ name, mountPath: `/${name}` })),
+        }),
+      ],
+    }),
+  );
+  const node = nodeOf(await bench.ready('rebooted'));
+  await bench.sh('rebooted', 'echo kept | tee /disk/file /memory/file; chmod 400 /disk/file');
+  const memoryFolder = await bench.sh('rebooted', 'stat -c "%a %g" /memory');
+  await breakNode(node, 'stop');
+  await healNode(node);
+  await bench.pod(
+    'rebooted',
+    'restarted',
+    (_, status) => isReady(status) && status.containerStatuses?.[0]?.restartCount === 1,
+  );
+  expect(await bench.sh('rebooted', 'cat /disk/file; stat -c %a /disk/file')).toBe('kept\n400');
+  expect(await bench.sh('rebooted', 'ls -A /memory; stat -c "%a %g" /memory')).toBe(memoryFolder);
+});
+
 test('a pod that had ended before the power went keeps no node away, and does not run again', async () => {
   await bench.apply(
     barePod('ended', bench.owns('ended'), {

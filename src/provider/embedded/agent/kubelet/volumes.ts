@@ -56,11 +56,15 @@ export function mountVolumes(
     const claim = volume.persistentVolumeClaim;
     const bound = claim && store.get('PersistentVolumeClaim', claim.claimName);
     const folder = bound ? claimFolder(bound.metadata.uid) : own;
-    if (!existsSync(folder)) {
+    // A pod's volumes are mounted again only after a reboot, which a tmpfs does not survive.
+    if (volume.emptyDir?.medium === 'Memory') rmSync(own, { recursive: true, force: true });
+    const isNew = !existsSync(folder);
+    if (isNew) {
       mkdirSync(folder, { recursive: true });
       chmodSync(folder, 0o777);
     }
-    if (fsGroup !== undefined) giveToGroup(folder, fsGroup);
+    // The kubelet leaves an emptyDir alone once it is set up (SetUpAt in empty_dir.go).
+    if (fsGroup !== undefined && (isNew || bound)) giveToGroup(folder, fsGroup);
     mounted.set(volume.name, { folder, readOnly: claim?.readOnly === true });
   }
   return mounted;

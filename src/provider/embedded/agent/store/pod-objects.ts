@@ -127,7 +127,7 @@ export interface ProjectedSource {
 
 export interface Volume {
   name: string;
-  emptyDir?: object;
+  emptyDir?: { medium?: string };
   configMap?: { name: string; defaultMode?: number; items?: KeyToPath[]; optional?: boolean };
   secret?: { secretName: string; defaultMode?: number; items?: KeyToPath[]; optional?: boolean };
   downwardAPI?: DownwardSource & { defaultMode?: number };
