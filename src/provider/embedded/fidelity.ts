@@ -8,6 +8,7 @@ const alwaysMissing: readonly string[] = [
   "the host's /usr is every image's /usr, read-only; there is no registry",
   'through the Kubernetes API, pods read and write the objects of their namespace, but of pods they change only labels and annotations',
   'there is no network outside the cluster',
+  "a connection to a deleted pod's address fails quickly, whereas on kind it gets no answer until the client's timeout; this can change a verdict",
   'each LoadBalancer Service has a port of its own at 127.0.0.1, which resets connections while it has no endpoints',
 ];
 /** What several nodes can show, and what not. */
