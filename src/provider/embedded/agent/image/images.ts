@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline';
 import { mappedImageText } from '../../../../model/report.ts';
 import { runCommand } from '../container/command.ts';
 import { folders, mountAll } from '../kubelet/node-files.ts';
+import { serverIds } from '../kubelet/pod-etc.ts';
 import { bitnamiFiles, missingInLog, needsImageText } from './bitnami.ts';
 import { featureMissingIn, lacksPipefail } from './build-features.ts';
 import { failurePipe, toolFailures } from './busybox.ts';
@@ -13,7 +14,7 @@ import { launcherScript } from './launcher.ts';
 import { foldersNeededBy } from './package-root.ts';
 import { type Programs, programsFor } from './programs.ts';
 import { type Refusal, refusalInLog, refusalMessage } from './refusals.ts';
-import { exporterLacksTls } from './stand-ins.ts';
+import { exporterLacksTls, initProcess } from './stand-ins.ts';
 import type { Tools } from './tools.ts';
 import type { YoungerOptions } from './younger-options.ts';
 
@@ -24,6 +25,8 @@ export interface Image {
   readonly entrypoint: readonly string[];
   readonly command: readonly string[];
   readonly workingDir: string;
+  /** The /data of a server's official image. Without root, its owner is null. */
+  readonly data?: { readonly isVolume: boolean; readonly owner: number | null };
   readonly user: Programs['user'];
   readonly stopSignal: NodeJS.Signals;
   /** The folder that becomes /usr/local in the container. */
@@ -99,7 +102,7 @@ export class ImageStore {
       writeFileSync(target, '');
       binds.push(`${fstabPath(realpathSync(file))} ${target} none bind,ro 0 0`);
     }
-    const { standIn, version } = programs;
+    const { standIn, version, facts } = programs;
     const description = `${reference} is the local ${version}`;
     const refused = (refusal: Refusal | null) => {
       const message =
@@ -112,12 +115,19 @@ export class ImageStore {
       await this.#watchToolFailures(join(own, failurePipe), refused, missed);
     const launcher = launcherScript(programs.entrypoint, !this.#options.rootless);
     writeFileSync(join(bin, 'docker-entrypoint.sh'), launcher, { mode: 0o755 });
+    if (facts?.hasInit) writeFileSync(join(own, 'tini'), initProcess, { mode: 0o755 });
     await mountAll(this.#options.tools, binds);
+    const serverId = serverIds[programs.entrypoint.server?.user ?? ''] ?? null;
+    const owner = this.#options.rootless ? null : serverId;
     return {
       description,
-      entrypoint: ['docker-entrypoint.sh'],
+      entrypoint: [
+        ...(facts?.hasInit ? ['/usr/local/libexec/image/tini'] : []),
+        'docker-entrypoint.sh',
+      ],
       command: programs.command,
       workingDir: programs.workingDir,
+      ...(facts && { data: { isVolume: facts.hasDataVolume, owner } }),
       user: programs.user,
       stopSignal: programs.stopSignal,
       localFolder,

@@ -5,6 +5,7 @@ import { projectFolder } from '../../../../kube/shipped-files.ts';
 import { unbuiltOptions } from './build-features.ts';
 import { busyboxPrograms } from './busybox.ts';
 import { type Entrypoint, entrypoints, onlyProgram } from './entrypoints.ts';
+import { type ImageFacts, imageFacts } from './image-facts.ts';
 import type { Match } from './image-match.ts';
 import { muslPrograms } from './musl.ts';
 import { startedInPlace } from './package-root.ts';
@@ -28,6 +29,8 @@ export interface Programs {
   readonly younger: YoungerOptions | null;
   /** Set for a server that is not, or may not be, of the image's version. */
   readonly standIn?: StandIn;
+  /** Set for the official image of a server. */
+  readonly facts?: ImageFacts;
 }
 
 /**
@@ -251,6 +254,8 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
     stopSignal: 'SIGTERM',
     younger,
     ...((isAnotherVersion(standIn) || lacksModules(standIn) || match.bitnami) && { standIn }),
+    // A program that was named by its path has no tag, so its own version counts.
+    ...(!match.bitnami && { facts: imageFacts(standIn.chosen ? standIn.local : standIn.named) }),
   };
 }
 

@@ -1,5 +1,6 @@
 import {
   chmodSync,
+  chownSync,
   existsSync,
   mkdirSync,
   readlinkSync,
@@ -83,10 +84,11 @@ export function layOutRoot(
   ];
   for (const own of image.ownFolders) mkdirSync(join(root, own), { recursive: true });
   const at = (path: string) => fstabPath(join(root, path));
-  // The VOLUME of the servers' images is writable even if the root is not, because containerd
-  // mounts a volume there.
+  // An entry point that had to change this owner would fail on a read-only root.
+  if (image.data?.owner) chownSync(join(root, 'data'), image.data.owner, image.data.owner);
+  // An image's VOLUME is writable even if the root is not, because containerd mounts a volume there.
   const data = join(folder, 'data');
-  const hasVolume = image.workingDir === '/data';
+  const hasVolume = image.data?.isVolume === true;
   if (hasVolume) {
     mkdirSync(data);
     chmodSync(data, 0o777);

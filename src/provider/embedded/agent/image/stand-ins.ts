@@ -10,6 +10,26 @@ import type { YoungerOptions } from './younger-options.ts';
 export const exporterLacksTls = 'this stand-in for redis_exporter speaks no TLS';
 
 /**
+ * Plays tini, which the host may lack: runs its arguments as a child, forwards signals to that child
+ * alone, reaps orphans, and ends with the child's status. Like tini, it exits with 1 if it may not
+ * signal the child. Unlike below tini, the child starts with SIGINT and SIGQUIT ignored.
+ */
+export const initProcess = `#!/bin/sh
+exec 3<&0
+"$@" <&3 3<&- &
+for name in HUP INT QUIT USR1 USR2 TERM; do
+  trap "forwarded=1; kill -s $name $! || [ ! -e /proc/$! ] || exit 1" $name
+done
+while :; do
+  forwarded=
+  wait $! 2>/dev/null
+  status=$?
+  # A trapped signal also ends the wait, with a status above 128.
+  [ "$forwarded" ] && [ $status -gt 128 ] || exit $status
+done
+`;
+
+/**
  * Lets a local program play the server of a public image. Those images are built with protected
  * mode off (docker-library/redis patches the source), while other builds refuse clients from other
  * pods unless configured otherwise. An older server also stops at options that came after it. They

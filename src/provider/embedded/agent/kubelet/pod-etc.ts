@@ -4,6 +4,9 @@ import { dnsIp } from '../network/addresses.ts';
 import type { Pod } from '../store/pod-objects.ts';
 import { hostnameOf } from './pod-facts.ts';
 
+/** The uid and gid of the servers' users, by name. */
+export const serverIds: Readonly<Record<string, number>> = { redis: 999, valkey: 998 };
+
 /**
  * Writes a container's own /etc with names, users and the resolver; nothing comes from the host.
  */
@@ -23,14 +26,13 @@ export function writeEtc(pod: Pod, etc: string): void {
     'resolv.conf': resolverOf(pod),
     'nsswitch.conf': 'passwd: files\ngroup: files\nshadow: files\nhosts: files dns\n',
     passwd: `root:x:0:0:root:/root:/bin/sh
-redis:x:999:999::/data:/bin/sh
-valkey:x:998:998::/data:/bin/sh
+redis:x:${serverIds.redis}:${serverIds.redis}::/data:/bin/sh
+valkey:x:${serverIds.valkey}:${serverIds.valkey}::/data:/bin/sh
 node:x:1000:1000::/home/node:/bin/sh
 haproxy:x:99:99::/var/lib/haproxy:/bin/sh
 nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin
 `,
-    group:
-      'root:x:0:\nredis:x:999:\nvalkey:x:998:\nnode:x:1000:\nhaproxy:x:99:\nnogroup:x:65534:\n',
+    group: `root:x:0:\nredis:x:${serverIds.redis}:\nvalkey:x:${serverIds.valkey}:\nnode:x:1000:\nhaproxy:x:99:\nnogroup:x:65534:\n`,
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(etc, name), text);
   if (existsSync('/etc/alternatives')) mkdirSync(join(etc, 'alternatives'));

@@ -1,0 +1,43 @@
+import { isBefore, type ServerVersion } from '../../../../redis/versions.ts';
+
+/**
+ * What differs between the versions of the official `redis` and `valkey/valkey` images. Bitnami's
+ * images have neither a volume nor an init process.
+ */
+export interface ImageFacts {
+  /** The image declares `VOLUME /data`, which is writable even if the root is not. */
+  readonly hasDataVolume: boolean;
+  /** The entry point runs below tini. A container's `command` replaces both. */
+  readonly hasInit: boolean;
+}
+
+/**
+ * The first version of each series with a change; later series have the change too. Valkey
+ * publishes its current tags again when a Dockerfile changes, so these are the versions that were
+ * current at its pull requests 84 and 162 (valkey-io/valkey-container).
+ */
+const changes = {
+  redis: { volumeRemoved: ['8.6.0'], initAdded: [] },
+  valkey: {
+    volumeRemoved: ['7.2.10', '8.0.4', '8.1.3'],
+    initAdded: ['7.2.14', '8.0.11', '8.1.10', '9.0.6', '9.1.2'],
+  },
+} as const;
+
+/** A tag such as `8.1`, `8` or `latest` stands for the newest version that fits it. */
+export function imageFacts({ family, version }: ServerVersion): ImageFacts {
+  const { volumeRemoved, initAdded } = changes[family];
+  return {
+    hasDataVolume: !hasChange(version, volumeRemoved),
+    hasInit: hasChange(version, initAdded),
+  };
+}
+
+function hasChange(version: string | null, firstVersions: readonly string[]): boolean {
+  if (version === null) return firstVersions.length > 0;
+  const first = firstVersions.findLast((one) => !isBefore(version, one));
+  if (first === undefined) return false;
+  const patchOf = (text: string) => Number(text.split('.')[2] ?? Number.POSITIVE_INFINITY);
+  const isLaterSeries = isBefore(first, version);
+  return isLaterSeries || patchOf(version) >= patchOf(first);
+}

@@ -1,0 +1,107 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
+import { openEmbedded } from '../../../src/provider/embedded/provider.ts';
+import { barePod, containerOf, statusOf, Workbench } from '../../contract/workbench.ts';
+
+/** The volume and the init process of an image follow its tag, whichever local server stands in. */
+const bench = new Workbench();
+
+beforeAll(async () => {
+  bench.provider = await openEmbedded({
+    namespace: 'facts',
+    undo: { record: async () => 'undo', done: async () => {} },
+    log: (line) => process.stderr.write(`${line}\n`),
+    signal: AbortSignal.timeout(170_000),
+  });
+});
+afterAll(() => bench.provider.dispose());
+
+const withInit = 'valkey/valkey:9.1';
+const readOnly = { securityContext: { readOnlyRootFilesystem: true } };
+const server = { readinessProbe: { tcpSocket: { port: 6379 }, periodSeconds: 1 } };
+let serial = 0;
+
+async function start(image: string, container: object): Promise<string> {
+  const name = `facts-${serial++}`;
+  const containers = [{ name: 'main', image, ...container }];
+  await bench.apply(barePod(name, bench.owns(name), { restartPolicy: 'Never', containers }));
+  return name;
+}
+
+async function exitCodeOf(name: string): Promise<number | undefined> {
+  const pod = await bench.pod(name, 'ended', (_, status) =>
+    Boolean(containerOf(status)?.state.terminated),
+  );
+  return containerOf(statusOf(pod))?.state.terminated?.exitCode;
+}
+
+const refOf = ({ metadata: { name, uid = '' } }: KubeObject) => ({ name, uid });
+const send = (pod: KubeObject, name: 'SIGKILL' | 'SIGTERM') =>
+  bench.provider.signalProcess?.(refOf(pod), 'main', name, bench.signal);
+
+test.each(['valkey/valkey:9.1', 'redis:8.6'])(
+  '%s declares no volume, so a read-only root stops only a server that writes',
+  async (image) => {
+    const writing = await start(image, { ...readOnly, args: ['--appendonly', 'yes'] });
+    expect(await exitCodeOf(writing)).toBe(1);
+    expect(await bench.logs(writing)).toMatch(/append-only.*Read-only file system/);
+    await bench.ready(await start(image, { ...readOnly, ...server, args: ['--save', ''] }));
+  },
+);
+
+test.each(['valkey/valkey:8.0.2', 'redis:8.4'])(
+  '%s declares a volume, which is writable below a read-only root',
+  async (image) => {
+    const name = await start(image, { ...readOnly, ...server, args: ['--appendonly', 'yes'] });
+    await bench.ready(name);
+    expect(await bench.sh(name, 'ls /data')).toContain('appendonly');
+  },
+);
+
+const script = ['sh', '-c', 'echo up; until [ -f /tmp/end ]; do sleep 0.1; done; exit 7'];
+
+test.each([
+  ['dies below the init process', withInit, { args: script }, 143],
+  ['survives when a command replaces the init process', withInit, { command: script }, 7],
+  ['survives in an image without an init process', 'valkey/valkey:9.1.1', { args: script }, 7],
+])('at SIGTERM, a shell %s', async (_, image, container, exitCode) => {
+  const name = await start(image, container);
+  const pod = await bench.ready(name);
+  await bench.says(name, 'up\n');
+  await send(pod, 'SIGTERM');
+  if (exitCode === 7) await bench.sh(name, 'touch /tmp/end').catch(() => {}); // may end with the container
+  expect(await exitCodeOf(name)).toBe(exitCode);
+});
+
+test.each([
+  ['SIGTERM', 0, true],
+  ['SIGKILL', 137, false],
+] as const)('%s ends a server below the init process with %i', async (name, exitCode, isClean) => {
+  const pod = await bench.ready(await start(withInit, server));
+  expect(await bench.sh(pod.metadata.name, 'cat /proc/1/comm')).toBe('tini');
+  await send(pod, name);
+  expect(await exitCodeOf(pod.metadata.name)).toBe(exitCode);
+  expect((await bench.logs(pod.metadata.name)).includes('ready to exit')).toBe(isClean);
+});
+
+test('a pause stops a server below the init process until it is healed', async () => {
+  const pod = await bench.ready(await start(withInit, server));
+  const ping = (seconds: number) =>
+    bench.sh(pod.metadata.name, `timeout ${seconds} redis-cli ping || echo silent`);
+  const paused = await bench.provider.disturb?.(
+    refOf(pod),
+    { how: 'pause', container: 'main' },
+    { faultId: 'f1', healAfterMs: 60_000 },
+    bench.signal,
+  );
+  await bench.until('the proof', async () => (await paused?.proof(bench.signal))?.hit || 'none');
+  expect(await ping(1)).toBe('silent');
+  await paused?.heal(bench.signal);
+  expect(await ping(15)).toBe('PONG');
+});
+
+test("the limitations name the answer of a deleted pod's address", () => {
+  expect(bench.provider.environment().fidelity).toContainEqual(
+    expect.stringMatching(/deleted pod's address.*kind.*verdict/),
+  );
+});
