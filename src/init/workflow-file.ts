@@ -41,7 +41,11 @@ const installHelmfile = {
     VERSION: '1.6.0',
     SHA256: '44c617bc12b5f7f1ca1da5333ccbd3865b314c132168b4ce1127f47e756008dc',
   },
-  run: `mkdir -p "$RUNNER_TEMP/helmfile"
+  run: `if [ "$RUNNER_ARCH" != X64 ]; then
+  echo "::error::This step has no checksum of helmfile for $RUNNER_ARCH. Use an X64 runner, or put the archive for $RUNNER_ARCH and its published checksum into this step and remove this check."
+  exit 1
+fi
+mkdir -p "$RUNNER_TEMP/helmfile"
 cd "$RUNNER_TEMP/helmfile"
 curl -fsSL --retry 3 --max-time 120 -o helmfile.tar.gz \\
   "https://github.com/helmfile/helmfile/releases/download/v$VERSION/helmfile_\${VERSION}_linux_amd64.tar.gz"

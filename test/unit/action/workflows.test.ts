@@ -1,9 +1,10 @@
 import { execFileSync, type StdioOptions, spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createLinter } from 'actionlint';
-import { beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { tiers } from '../../../scripts/test/tiers.ts';
 import { actionInputs } from '../../../src/action/input-table.ts';
@@ -361,6 +362,44 @@ describe('the workflow that init writes', () => {
       ]);
     },
   );
+
+  test('installs helmfile only on the processor and from the archive of its checksum', () => {
+    const text = workflowText(action, [{ name: 'a', path: 'a.yaml', needsHelmfile: true }]);
+    const { run, env } = parse(text).jobs[requiredCheck].steps.find((step: Step) => step.run);
+    const dir = mkdtempSync(join(tmpdir(), 'rkc-helmfile-'));
+    onTestFinished(() => rmSync(dir, { recursive: true }));
+    writeFileSync(join(dir, 'helmfile'), 'program');
+    const archive = execFileSync('tar', ['-czf', '-', 'helmfile'], { cwd: dir });
+    writeFileSync(join(dir, 'archive'), archive);
+    const curl = 'curl() { echo "download $*"; cp ../../archive helmfile.tar.gz; }';
+    const install = (RUNNER_ARCH: string, SHA256: string) => {
+      const runner = {
+        RUNNER_ARCH,
+        RUNNER_TEMP: join(dir, 'temp'),
+        GITHUB_PATH: join(dir, 'path'),
+      };
+      return spawnSync('bash', ['-ec', `${curl}\n${run}`], {
+        env: { PATH: process.env.PATH, ...env, ...runner, SHA256 },
+        encoding: 'utf8',
+      });
+    };
+    const checksum = createHash('sha256').update(archive).digest('hex');
+
+    const arm = install('ARM64', checksum);
+    expect(arm.status).toBe(1);
+    expect(arm.stdout).toMatch(/^::error::.*no checksum of helmfile for ARM64.*\n$/);
+    expect(install('X64', env.SHA256)).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining('FAILED'),
+    });
+    expect(readdirSync(dir)).not.toContain('path');
+    expect(install('X64', checksum)).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining('_linux_amd64'),
+    });
+    const folder = readFileSync(join(dir, 'path'), 'utf8').trim();
+    expect(readFileSync(join(folder, 'helmfile'), 'utf8')).toBe('program');
+  });
 
   test('runs each plan, and its gate fails unless all passed', () => {
     const { jobs } = parse(workflowText(action, plans));
