@@ -16,7 +16,12 @@ const arrived = () => Number(/total_connections_received:(\d+)/.exec(ask('info')
 let address = '';
 
 /** The server dials production before each start, and a sidecar does so all the time. */
-const manifests = ({ afterDial = ';', service = '', hz = 10 } = {}) => `apiVersion: v1
+const manifests = ({
+  afterDial = ';',
+  service = '',
+  hz = 10,
+  init = 'true',
+} = {}) => `apiVersion: v1
 kind: Service
 metadata: {name: redis}
 spec: {selector: {app: redis}, ports: [{port: 6379}], ${service}}
@@ -32,7 +37,7 @@ spec:
     spec:
       terminationGracePeriodSeconds: 3
       initContainers:
-        - {name: fetch, image: 'redis:8.0', command: [sh, -c, 'redis-cli -h ${address} ping ${afterDial} true']}
+        - {name: fetch, image: 'redis:8.0', command: [sh, -c, 'redis-cli -h ${address} ping ${afterDial} ${init}']}
       containers:
         - name: redis
           image: redis:8.0
@@ -87,9 +92,10 @@ describe.skipIf(lab.missing !== null)('beside production', { tags: 'nightly' }, 
     ).not.toHaveLength(0);
   });
 
-  test('a confined run lists what it refused, and holds on a node that returns', async () => {
+  test('a confined run lists what it refused, holds on a node that returns, and lets an empty Service refuse', async () => {
     using workspace = openWorkspace();
-    write(workspace.dir, true);
+    const init = 'until timeout 3 redis-cli -h redis ping 2>&1 | grep refused; do sleep 1; done';
+    write(workspace.dir, true, { init });
     const { exitCode, text } = await tool(workspace, 'run', '--fault', 'node-stop', '--nodes', '2');
     expect([exitCode, arrived()], text).toEqual([0, 0]);
     expect(text).toContain(`${address}:6379 from redis-0`);

@@ -6,8 +6,9 @@ import { kubectl } from '../../src/provider/kind/container-runtime.ts';
 import { removeKindnetLimits } from '../../src/provider/kind/kindnet.ts';
 import { findLab, type LabCluster, openLabCluster } from './lab.ts';
 import { untilPods } from './objects.ts';
+import { podNetworkTests } from './pod-network-tests.ts';
 
-/** Goal: a registry's rate limit, kindnet's limits and a slow disk do not decide a run. */
+/** Goal: a registry's rate limit, kindnet, a slow disk and the confinement do not decide a run. */
 const lab = findLab();
 
 describe.skipIf(lab.missing !== null)('on kind', { tags: 'nightly', timeout: 300_000 }, () => {
@@ -16,11 +17,11 @@ describe.skipIf(lab.missing !== null)('on kind', { tags: 'nightly', timeout: 300
   let name: string;
   const docker = (args: readonly string[], input: string | Buffer = '') =>
     execFileSync('docker', args, { input, encoding: 'utf8', timeout: 120_000 });
-  const onNode = (script: string) =>
-    docker(['exec', '-i', `${name}-control-plane`, 'bash', '-es'], script);
+  const onNode = (script: string, node = 'control-plane') =>
+    docker(['exec', '-i', `${name}-${node}`, 'bash', '-es'], script);
 
   beforeAll(async () => {
-    cluster = await openLabCluster(lab);
+    cluster = await openLabCluster(lab, { nodes: 2 });
     name = cluster.context.replace(/^kind-/, '');
   });
   afterAll(() => cluster?.close());
@@ -31,7 +32,7 @@ describe.skipIf(lab.missing !== null)('on kind', { tags: 'nightly', timeout: 300
     onTestFinished(() => void docker(['rmi', image]));
     const registry = String.raw`$s = IO::Socket::INET->new(LocalAddr => "127.0.0.1:5429", Listen => 9);
       while ($c = $s->accept) { sysread $c, $_, 65536; print $c "HTTP/1.0 429 Too Many Requests\r\n\r\n"; close $c }`;
-    docker(['exec', '-d', `${name}-control-plane`, 'perl', '-MIO::Socket::INET', '-e', registry]);
+    docker(['exec', '-d', `${name}-worker`, 'perl', '-MIO::Socket::INET', '-e', registry]);
     const spec = {
       restartPolicy: 'Never',
       containers: [{ name: 'main', image, command: ['none'] }],
@@ -49,9 +50,10 @@ describe.skipIf(lab.missing !== null)('on kind', { tags: 'nightly', timeout: 300
   test('a claim waits for a disk that is slow to make', async () => {
     const { provider } = cluster;
     await provider.provideDisks?.({ sizeBytes: 2 ** 28, losesPower: false }, signal);
-    onNode(String.raw`real=$(command -v mkfs.ext4); mkdir -p /usr/local/sbin
+    const slowDown = String.raw`real=$(command -v mkfs.ext4); mkdir -p /usr/local/sbin
       printf '#!/bin/sh\nsleep 20; touch /tmp/slowed; exec %s "$@"\n' "$real" > /usr/local/sbin/mkfs.ext4
-      chmod +x /usr/local/sbin/mkfs.ext4`);
+      chmod +x /usr/local/sbin/mkfs.ext4`;
+    onNode(slowDown, 'worker');
     const manifests = parseAllDocuments(readFileSync('manifests/standalone.yaml', 'utf8'));
     await provider.apply(
       manifests.map((one) => one.toJS()),
@@ -61,7 +63,7 @@ describe.skipIf(lab.missing !== null)('on kind', { tags: 'nightly', timeout: 300
     const argv = ['grep', ' /data ', '/proc/mounts'];
     const { stdout } = await provider.exec('redis-0', 'redis', argv, { timeoutMs: 20_000 }, signal);
     expect(stdout.toString('utf8')).toMatch(/^\/dev\/loop\d+ /);
-    expect(onNode('ls /tmp')).toContain('slowed');
+    expect(onNode('ls /tmp', 'worker')).toContain('slowed');
   });
 
   test('kindnet loses its limits, and is left alone without any', async () => {
@@ -88,4 +90,7 @@ describe.skipIf(lab.missing !== null)('on kind', { tags: 'nightly', timeout: 300
     );
     expect(await removeKindnetLimits('docker', name, signal)).toBe(false);
   });
+
+  // Last, because they stop the worker.
+  describe('the pod network', () => podNetworkTests(() => cluster, onNode, signal));
 });

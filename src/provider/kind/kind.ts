@@ -30,7 +30,7 @@ import { reachCluster } from './host-access.ts';
 import { startHostPulls, tryLoadFromHost } from './host-pulls.ts';
 import { type InnerUndos, innerUndos } from './inner-undos.ts';
 import { findKind, type KindProgram } from './kind-program.ts';
-import { removeKindnetLimits } from './kindnet.ts';
+import { labelRefusals, removeKindnetLimits } from './kindnet.ts';
 import { createLoadBalancing, mappedNodePorts } from './load-balancer.ts';
 import { loadImages, refuseMissingImages } from './load-images.ts';
 import { releaseLock, takeLock } from './name-lock.ts';
@@ -238,6 +238,8 @@ export async function attach(
     const hasPolicy = [...applied, ...released].some(({ kind }) => kind === 'NetworkPolicy');
     if (hasPolicy && (await removeKindnetLimits(runtime.program, clusterName, signal)))
       log('removed the resource limits of kindnet, which enforces the NetworkPolicies');
+    // An operator, a step or a later run on this cluster may bring the first policy.
+    await labelRefusals(runtime.program, clusterName, signal);
     const inner = innerUndos(undo);
     const providerOn = (
       api: KubeConnection,
@@ -266,7 +268,7 @@ export async function attach(
         admit: async () => {},
         owns: async () => true, // the cluster is ours as a whole
         narrow: (selector) => selector,
-        node: nodeAccess(runtime, inner, `${clusterName}-control-plane`, disks),
+        node: nodeAccess(runtime, inner, cluster, disks),
         endpoint: (service, during, servicePort) =>
           awaitEndpoint(
             {
@@ -317,11 +319,11 @@ export async function attach(
 function nodeAccess(
   runtime: ContainerRuntime,
   undo: UndoLog,
-  controlPlane: string,
+  cluster: KindCluster,
   disks: NodeDisks,
 ): NodeAccess {
-  const disturb = createNodeDisturbances(runtime, undo, controlPlane);
-  const power = createNodePower(runtime, undo);
+  const disturb = createNodeDisturbances(runtime, undo, `${cluster.name}-control-plane`);
+  const power = createNodePower(runtime, undo, cluster.nodes);
   return {
     power,
     disks: {

@@ -1,5 +1,5 @@
 import { InfrastructureError } from '../../model/errors.ts';
-import { type ContainerRuntime, kubectl } from './container-runtime.ts';
+import { type ContainerRuntime, kubectl, nodeContainers } from './container-runtime.ts';
 import { onNode, saidBy } from './node-disturbance.ts';
 
 const rolloutTimeoutSeconds = 120;
@@ -28,5 +28,60 @@ export async function removeKindnetLimits(
   if (done.exitCode === 0) return done.stdout.length > 0;
   throw new InfrastructureError(
     `cannot remove the resource limits of kindnet: ${saidBy(done)}; use a node image of kind 0.33 or later`,
+  );
+}
+
+const labelScript = '/etc/rkc-label-refusals.sh';
+const labelUnit = 'rkc-label-refusals.service';
+/** A service on the node waits for kindnet's rules, which come late after each start of the node. */
+const installLabelling = String.raw`set -e
+cat > ${labelScript} <<'SCRIPT'
+until
+  label=$(nft list table inet kindnet-network-policies 2>/dev/null |
+    sed -nE 's/.*ct label ([0-9]+) .*accept$/\1/p' | head -n 1)
+  [ -n "$label" ]
+do sleep 1; done
+nft -f - <<RULES
+table inet rkc_refusals
+delete table inet rkc_refusals
+table inet rkc_refusals {
+  chain output {
+    type filter hook output priority 0;
+    ct direction reply tcp flags & rst == rst ct label set $label
+    ct direction reply icmp type destination-unreachable ct label set $label
+  }
+}
+RULES
+SCRIPT
+cat > /etc/systemd/system/${labelUnit} <<'UNIT'
+[Service]
+ExecStart=/bin/sh ${labelScript}
+Restart=on-failure
+RestartSec=5
+[Install]
+WantedBy=multi-user.target
+UNIT
+systemctl enable --no-reload ${labelUnit}
+systemctl restart ${labelUnit}
+`;
+
+/**
+ * Under a NetworkPolicy, kindnet passes a reply only if the connection has its conntrack label. A
+ * connection that the node refuses never gets that label, so the pod would hang. The label's number
+ * is internal to kindnet, so each node reads it from the loaded rules, and sets none without them.
+ */
+export async function labelRefusals(
+  program: ContainerRuntime['program'],
+  clusterName: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const nodes = await nodeContainers(program, clusterName, signal);
+  const results = await Promise.all(
+    nodes.map(({ name }) => onNode(program, name, installLabelling, signal)),
+  );
+  const failed = results.find(({ exitCode }) => exitCode !== 0);
+  if (!failed) return;
+  throw new InfrastructureError(
+    `cannot start ${labelUnit} on a node of ${clusterName}: ${saidBy(failed)}; use another --node-image`,
   );
 }

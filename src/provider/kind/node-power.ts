@@ -5,6 +5,7 @@ import { identify, isAlive, type ProcessIdentity } from '../../platform/process-
 import { waitFor } from '../../platform/wait.ts';
 import type { Undo, UndoLog } from '../provider.ts';
 import type { ContainerRuntime } from './container-runtime.ts';
+import { podSubnet } from './pod-firewall.ts';
 
 interface NodePowerUndo extends Undo {
   readonly kind: 'node-power';
@@ -26,7 +27,7 @@ const bootTimeoutMs = 120_000;
  * everything on it is gone at once, without closing any connection. Nothing on the node can start
  * it again, so the timer for that is a separate process, which outlives us.
  */
-export function createNodePower({ program }: ContainerRuntime, undo: UndoLog) {
+export function createNodePower({ program }: ContainerRuntime, undo: UndoLog, nodeCount: number) {
   const off = new Map<string, { readonly undoId: string; readonly timer: ProcessIdentity }>();
   return {
     /** @param lastAct runs once the undo is recorded; the node stops even if it fails */
@@ -46,8 +47,8 @@ export function createNodePower({ program }: ContainerRuntime, undo: UndoLog) {
       }
     },
     /**
-     * Resolves when the node's kubelet runs pods again, because until then a delay is the
-     * machine's.
+     * Resolves when the node's kubelet runs pods again and the node has a route to the pods of each
+     * other node, because until then a delay is the machine's.
      */
     async on(node: string, signal: AbortSignal): Promise<void> {
       const stopped = off.get(node);
@@ -56,15 +57,17 @@ export function createNodePower({ program }: ContainerRuntime, undo: UndoLog) {
       off.delete(node);
       callOff(stopped.timer);
       await undo.done(stopped.undoId);
+      const exec = (...argv: string[]) =>
+        runProcess(program, ['exec', node, ...argv], { timeoutMs: commandTimeoutMs, signal });
       const wait = { what: `node ${node} to run pods again`, timeoutMs: bootTimeoutMs };
       await waitFor({ ...wait, everyMs: 250, signal }, async () => {
-        const script = 'grep -qs kubepods /proc/[0-9]*/cgroup';
-        const args = ['exec', node, 'bash', '-c', script];
-        const { exitCode } = await runProcess(program, args, {
-          timeoutMs: commandTimeoutMs,
-          signal,
-        });
-        return exitCode === 0 ? { done: true, value: null } : { done: false, seen: 'it boots' };
+        const pods = await exec('bash', '-c', 'grep -qs kubepods /proc/[0-9]*/cgroup');
+        if (pods.exitCode !== 0) return { done: false, seen: 'it boots' };
+        // kindnet restores the routes up to 10 s after its own start.
+        const { stdout } = await exec('ip', '-4', 'route', 'show', 'root', podSubnet);
+        const routes = stdout.toString('utf8').match(/ via /g)?.length ?? 0;
+        if (routes >= nodeCount - 1) return { done: true, value: null };
+        return { done: false, seen: `it has ${routes} of ${nodeCount - 1} routes to other nodes` };
       });
     },
   };

@@ -15,7 +15,7 @@ export interface Nodes {
 }
 
 /** kind's defaults, which our clusters keep. */
-const podSubnet = '10.244.0.0/16';
+export const podSubnet = '10.244.0.0/16';
 const serviceSubnet = '10.96.0.0/16';
 const rulesFolder = '/etc/rkc-firewall';
 const reject = (match: string): string =>
@@ -33,7 +33,7 @@ export function confinePods(nodes: Nodes, signal: AbortSignal): Promise<void> {
     `meta l4proto udp ${remember}`,
     reject(''),
   ];
-  return setTable(nodes, { name: 'rkc_confine', priority: -10, rules }, signal);
+  return setTable(nodes, { name: 'rkc_confine', priority: 10, rules }, signal);
 }
 
 /** No pod reaches these addresses outside the cluster. A call replaces the one before. */
@@ -43,7 +43,7 @@ export function blockAddresses(
   signal: AbortSignal,
 ): Promise<void> {
   const rules = [reject(`ip daddr { ${addresses.join(', ')} }`)];
-  return setTable(nodes, { name: 'rkc_own_addresses', priority: -11, rules }, signal);
+  return setTable(nodes, { name: 'rkc_own_addresses', priority: 9, rules }, signal);
 }
 
 /** What the running nodes have refused since their start. */
@@ -66,6 +66,7 @@ for file in ${rulesFolder}/*; do nft delete table inet "$(basename "$file")" && 
 
 interface Table {
   readonly name: string;
+  /** Above 0, where kube-proxy refuses a Service without endpoints. */
   readonly priority: number;
   /** For the packets that would leave the cluster. */
   readonly rules: readonly string[];
