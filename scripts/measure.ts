@@ -4,7 +4,7 @@
  * FLAGS go to every run and replace the measurement's own of the same name.
  * A published row is overwritten only when it ran as documented, or when `--page` names the file.
  * Exit 1 when a run did not end as expected; its report stays in the `--keep` folder.
- * `charts`, `clients`, `examples`, `groups`, `mutations` and `variations` have options of their own: see their files in measure/.
+ * `charts`, `clients`, `differential`, `examples`, `groups`, `mutations` and `variations` have options of their own: see their files in measure/.
  */
 
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -15,6 +15,7 @@ import { openWorkspace } from '../test/support/run-tool.ts';
 import { startBusyLoops } from '../test/support/starvation.ts';
 import { measureCharts } from './measure/charts.ts';
 import { measureClients } from './measure/clients.ts';
+import { measureDifferential } from './measure/differential.ts';
 import { measureExamples } from './measure/examples.ts';
 import { measureGroups } from './measure/groups.ts';
 import { openLabRuns } from './measure/lab-runs.ts';
@@ -27,6 +28,8 @@ import { measureVariations } from './measure/variations.ts';
 if (process.argv[2] === 'variations') process.exit(await measureVariations(process.argv.slice(3)));
 if (process.argv[2] === 'charts') process.exit(measureCharts(process.argv.slice(3)));
 if (process.argv[2] === 'clients') process.exit(await measureClients(process.argv.slice(3)));
+if (process.argv[2] === 'differential')
+  process.exit(await measureDifferential(process.argv.slice(3)));
 if (process.argv[2] === 'examples') process.exit(await measureExamples(process.argv.slice(3)));
 if (process.argv[2] === 'restarts') process.exit(await measureRestarts());
 if (process.argv[2] === 'groups') process.exit(await measureGroups(process.argv.slice(3)));
@@ -37,7 +40,7 @@ const [name = '', ...extraFlags] = positionals;
 const measurement =
   measurements.get(name) ??
   usageError(
-    `name one of: charts, clients, examples, groups, mutations, restarts, variations, ${[...measurements.keys()].join(', ')}`,
+    `name one of: charts, clients, differential, examples, groups, mutations, restarts, variations, ${[...measurements.keys()].join(', ')}`,
   );
 const runs = wholeNumber('runs', measurement.runs, 1);
 const jobs = wholeNumber('jobs', measurement.jobs ?? 1, 1);
