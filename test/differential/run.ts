@@ -17,6 +17,7 @@ import {
   type Trace,
 } from './trace.ts';
 
+/** Counts from the last time that a pod came to rest. */
 const stepTimeoutMs = 150_000;
 /** A kubelet that gets all pods at once takes many seconds for each. */
 const actionsPerPoll = 2;
@@ -65,9 +66,10 @@ export async function runPods(
       await provider.breakNode?.(nodeName, 'stop', { healAfterMs: 120_000 }, bench.signal);
       await provider.healNode?.(nodeName, bench.signal);
     }
-    const timeoutMs = stepTimeoutMs + 1000 * waiting.length;
-    const signal = AbortSignal.timeout(2 * timeoutMs);
-    await waitFor({ what: step, timeoutMs, everyMs: 1000, signal }, async () => {
+    let progressMs = 0;
+    const signal = AbortSignal.timeout(1_800_000);
+    const wait = { what: step, timeoutMs: stepTimeoutMs, moreMs: () => progressMs, everyMs: 1000 };
+    await waitFor({ ...wait, signal }, async () => {
       await Promise.all(
         waiting
           .splice(0, actionsPerPoll)
@@ -79,6 +81,7 @@ export async function runPods(
       });
       if (!now) return { done: false, seen: 'no witness' };
       last = now;
+      const restingBefore = resting.size;
       resting.clear();
       for (const pod of pods)
         if (
@@ -86,6 +89,7 @@ export async function runPods(
           isAtRest(pod, pod.actions[step], before.of(pod.name), now.of(pod.name))
         )
           resting.add(pod.name);
+      if (resting.size > restingBefore) progressMs = performance.now() - startMs;
       return resting.size === pods.length
         ? { done: true, value: null }
         : { done: false, seen: 'busy pods' };
