@@ -201,7 +201,7 @@ function subPathOf(volume: MountedVolume, subPath: string): string {
   if (!existsSync(source)) {
     if (volume.readOnly) throw new Error(`failed to prepare subPath ${subPath}: not in the volume`);
     mkdirSync(source, { recursive: true });
-    chmodSync(source, 0o777);
+    chmodSync(source, statSync(volume.folder).mode); // with setgid, as the kubelet does
   }
   return source;
 }

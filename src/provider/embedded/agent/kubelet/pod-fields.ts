@@ -216,7 +216,7 @@ export const podSpec = object(
       runAsNonRoot: boolean,
       fsGroup: integer,
       supplementalGroups: list(integer),
-      fsGroupChangePolicy: ignore,
+      fsGroupChangePolicy: string,
       supplementalGroupsPolicy: ignore,
       seccompProfile: ignore,
       appArmorProfile: ignore,

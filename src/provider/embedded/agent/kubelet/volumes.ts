@@ -23,6 +23,10 @@ export interface MountedVolume {
   readonly readOnly: boolean;
 }
 
+const diskMode = 0o777;
+/** The root of a tmpfs is sticky, so only a file's owner can replace the file. */
+const memoryMode = 0o1777;
+
 /** The folder with a claim's data. It is below the root of its disk, whose own files no pod sees. */
 function claimFolder(claimUid: string): string {
   return join(folders.claims, claimUid, 'data');
@@ -45,6 +49,8 @@ export function mountVolumes(
     const files = volumeFiles(store, pod, volume);
     if (files) {
       mkdirSync(own, { recursive: true });
+      chmodSync(own, volume.configMap ? diskMode : memoryMode);
+      if (fsGroup !== undefined) giveToGroup(own, fsGroup);
       writeAtomically(own, files, fsGroup);
       mounted.set(volume.name, { folder: own, readOnly: true });
       continue;
@@ -61,10 +67,11 @@ export function mountVolumes(
     const isNew = !existsSync(folder);
     if (isNew) {
       mkdirSync(folder, { recursive: true });
-      chmodSync(folder, 0o777);
+      chmodSync(folder, volume.emptyDir?.medium === 'Memory' ? memoryMode : diskMode);
     }
     // The kubelet leaves an emptyDir alone once it is set up (SetUpAt in empty_dir.go).
-    if (fsGroup !== undefined && (isNew || bound)) giveToGroup(folder, fsGroup);
+    if (fsGroup !== undefined && (isNew || (bound && !keepsOwners(pod, folder))))
+      giveToGroup(folder, fsGroup);
     mounted.set(volume.name, { folder, readOnly: claim?.readOnly === true });
   }
   return mounted;
@@ -125,8 +132,8 @@ function writeAtomically(folder: string, files: readonly VolumeFile[], group?: n
     const target = join(fresh, file.path);
     mkdirSync(dirname(target), { recursive: true });
     writeFileSync(target, file.content);
-    // The fsGroup may read what the owner may read, as in SetVolumeOwnership.
-    chmodSync(target, group === undefined ? file.mode : file.mode | ((file.mode & 0o500) >> 3));
+    // The owner and the fsGroup may read, as in SetVolumeOwnership.
+    chmodSync(target, group === undefined ? file.mode : file.mode | 0o440);
     if (group !== undefined) chownSync(target, 0, group);
   }
   const link = join(folder, '..data');
@@ -141,6 +148,13 @@ function writeAtomically(folder: string, files: readonly VolumeFile[], group?: n
   for (const entry of wanted) symlinkSync(`..data/${entry}`, join(folder, entry));
 }
 
+/** With OnRootMismatch, the kubelet skips a claim whose top folder is the group's already. */
+function keepsOwners(pod: Pod, folder: string): boolean {
+  const { fsGroup, fsGroupChangePolicy } = pod.spec.securityContext ?? {};
+  const { gid, mode } = lstatSync(folder);
+  return fsGroupChangePolicy === 'OnRootMismatch' && gid === fsGroup && (mode & 0o2770) === 0o2770;
+}
+
 /**
  * SetVolumeOwnership of the kubelet: the group owns everything, may read and write, and new files
  * inherit it.
@@ -149,7 +163,7 @@ function giveToGroup(path: string, group: number): void {
   const info = lstatSync(path);
   if (info.isSymbolicLink()) return;
   chownSync(path, info.uid, group);
-  chmodSync(path, info.isDirectory() ? (info.mode & 0o777) | 0o2770 : (info.mode & 0o777) | 0o660);
+  chmodSync(path, (info.mode & 0o7777) | (info.isDirectory() ? 0o2770 : 0o660));
   if (info.isDirectory())
     for (const entry of readdirSync(path)) giveToGroup(join(path, entry), group);
 }

@@ -154,7 +154,11 @@ export interface PodSpec {
   serviceAccount?: string;
   enableServiceLinks?: boolean;
   hostAliases?: { ip: string; hostnames?: string[] }[];
-  securityContext?: SecurityContext & { fsGroup?: number; supplementalGroups?: number[] };
+  securityContext?: SecurityContext & {
+    fsGroup?: number;
+    fsGroupChangePolicy?: string;
+    supplementalGroups?: number[];
+  };
   readinessGates?: { conditionType: string }[];
   shareProcessNamespace?: boolean;
   automountServiceAccountToken?: boolean;
