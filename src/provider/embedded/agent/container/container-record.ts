@@ -1,4 +1,4 @@
-import type { Container, ContainerStatus } from '../store/pod-objects.ts';
+import type { Container, ContainerStatus, Pod } from '../store/pod-objects.ts';
 
 /** A container's entry in its pod's status; reports every change. */
 export class ContainerRecord {
@@ -53,11 +53,32 @@ export class ContainerRecord {
 /** What a kubelet finds of a container whose machine had lost its power. */
 function afterPowerLoss(earlier: ContainerStatus | null): Partial<ContainerStatus> {
   if (!earlier) return {};
-  const { restartCount, state, lastState, containerID = '' } = earlier;
-  const startedAt = state.running?.startedAt ?? '';
-  const unknown = { exitCode: 255, reason: 'Unknown', startedAt, finishedAt: '', containerID };
-  const before = state.running ? { terminated: unknown } : state.terminated ? state : lastState;
-  return { restartCount: restartCount + 1, lastState: before };
+  const { restartCount, state, lastState } = endedByPowerLoss(earlier);
+  return { restartCount: restartCount + 1, lastState: state.terminated ? state : lastState };
+}
+
+/**
+ * The containers that do not run again after a reboot. Under the restart policy Never that is all
+ * of them once one has started, because the kubelet gives such a pod no second sandbox.
+ */
+export function finishedAtReboot(pod: Pod, earlier: readonly ContainerStatus[]): ContainerStatus[] {
+  const { restartPolicy, containers } = pod.spec;
+  if (restartPolicy === 'Never' && earlier.some(({ state }) => !state.waiting))
+    return earlier.map(endedByPowerLoss);
+  if (restartPolicy !== 'OnFailure') return [];
+  return earlier.filter(
+    ({ name, state }) =>
+      state.terminated?.exitCode === 0 && containers.some((main) => main.name === name),
+  );
+}
+
+/** The status of a container that has not been started since its machine lost power. */
+function endedByPowerLoss(earlier: ContainerStatus): ContainerStatus {
+  const { state, containerID = '' } = earlier;
+  if (!state.running) return earlier;
+  const { startedAt } = state.running;
+  const terminated = { exitCode: 255, reason: 'Unknown', startedAt, finishedAt: '', containerID };
+  return { ...earlier, state: { terminated }, ready: false, started: false };
 }
 
 export function waitingStatus(container: Container, reason: string): ContainerStatus {

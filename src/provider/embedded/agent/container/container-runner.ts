@@ -89,16 +89,16 @@ export class ContainerRunner {
 
   /**
    * Stops the container: preStop hook, SIGTERM, and SIGKILL when `kill` aborts, but never within
-   * two seconds of the SIGTERM. From the call on it is not restarted; the stop itself begins only
-   * after `after`.
+   * two seconds of the SIGTERM. From the call on it is not restarted; the SIGTERM waits for
+   * `turn`, but the hook does not.
    */
-  async stop(kill: AbortSignal, after?: Promise<unknown>): Promise<void> {
+  async stop(kill: AbortSignal, turn?: Promise<unknown>): Promise<void> {
     this.#stopping.abort();
     await this.#starting.catch(() => {});
     this.#probes?.terminating();
-    await after;
     const instance = this.#instance;
-    if (instance) await this.#end(instance, kill);
+    if (instance) await this.#end(instance, kill, turn);
+    await turn;
   }
 
   /** The next restart counts as the first, and waits for `ms` or until the result is aborted. */
@@ -249,6 +249,7 @@ export class ContainerRunner {
       onReady: (ready) => this.#record.set({ ready }),
       onDead: (probe) => {
         if (this.#stopping.signal.aborted) return;
+        this.#probes?.terminating();
         const graceMs = this.#graceMs(probe.terminationGracePeriodSeconds);
         void this.#end(instance, AbortSignal.timeout(graceMs));
       },
@@ -257,12 +258,13 @@ export class ContainerRunner {
     this.#firstStarted();
   }
 
-  #end(instance: Instance, kill: AbortSignal): Promise<void> {
+  #end(instance: Instance, kill: AbortSignal, turn?: Promise<unknown>): Promise<void> {
     const { node, pod, container } = this.#options;
     return stopInstance({
       process: instance.process,
       stopSignal: instance.stopSignal,
       kill,
+      turn,
       preStop: container.lifecycle?.preStop ?? null,
       attempt: (hook, signal) => this.#attempt(hook, hookTimeoutMs, signal),
       onHookFailure: (message) =>

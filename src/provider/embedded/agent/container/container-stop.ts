@@ -13,6 +13,8 @@ interface StopRequest {
   readonly stopSignal: NodeJS.Signals;
   /** Aborts when the grace period is over. */
   readonly kill: AbortSignal;
+  /** Settles when the containers that stop before this one have ended. */
+  readonly turn?: Promise<unknown> | undefined;
   readonly preStop: ProbeAction | null;
   readonly attempt: (hook: ProbeAction, signal: AbortSignal) => Promise<AttemptOutcome>;
   readonly onHookFailure: (message: string) => void;
@@ -20,8 +22,8 @@ interface StopRequest {
 
 /**
  * Stops a container as the kubelet does (killContainer): the preStop hook within the grace period,
- * SIGTERM, and SIGKILL when the period is over, but never within two seconds of the SIGTERM, even
- * when the pod is deleted by force.
+ * SIGTERM at its turn, and SIGKILL when the period is over, but never within two seconds of the
+ * SIGTERM, even when the pod is deleted by force.
  */
 export async function stopInstance(request: StopRequest): Promise<void> {
   const { process, kill, preStop } = request;
@@ -33,6 +35,8 @@ export async function stopInstance(request: StopRequest): Promise<void> {
       request.onHookFailure(`PreStopHook failed: ${failureText(outcome, kill.aborted)}`);
     }
   }
+  if (request.turn)
+    await Promise.race([request.turn, pause(forEverMs, AbortSignal.any([ended.signal, kill]))]);
   process.signal(request.stopSignal);
   await pause(minimumGraceMs, ended.signal);
   if (!ended.signal.aborted) await pause(forEverMs, AbortSignal.any([ended.signal, kill]));

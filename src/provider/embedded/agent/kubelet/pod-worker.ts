@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describeError } from '../../../../model/errors.ts';
-import { waitingStatus } from '../container/container-record.ts';
+import { finishedAtReboot, waitingStatus } from '../container/container-record.ts';
 import { ContainerRunner } from '../container/container-runner.ts';
 import { podStopped } from '../controllers/deletion.ts';
 import { placePod } from '../controllers/scheduler.ts';
@@ -26,6 +26,8 @@ export class PodWorker {
   readonly #startDelayMs: number;
   /** The status of its containers before the machine lost power. */
   readonly #earlier: readonly ContainerStatus[];
+  /** The last status of the containers that the restart policy does not start again after that. */
+  readonly #finished: readonly ContainerStatus[];
   readonly #terminating = new AbortController();
   readonly #grace = new GracePeriod();
   readonly #runners = new Map<string, ContainerRunner>();
@@ -47,6 +49,7 @@ export class PodWorker {
     this.#startDelayMs = startDelayMs;
     const { initContainerStatuses = [], containerStatuses = [] } = pod.status;
     this.#earlier = pod.spec.nodeName ? [...initContainerStatuses, ...containerStatuses] : [];
+    this.#finished = finishedAtReboot(pod, this.#earlier);
     this.pod = pod;
     this.ended = this.#run().catch((error: unknown) => {
       const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
@@ -150,6 +153,12 @@ export class PodWorker {
 
   async #runContainers(): Promise<void> {
     const { pod } = this;
+    if (pod.spec.restartPolicy === 'Never' && this.#finished.length > 0) {
+      this.#initialized = pod.spec.containers.some(
+        ({ name }) => this.#finishedStatus(name)?.state.terminated,
+      );
+      return this.#publish();
+    }
     this.#sandbox = await sandboxFor(this.#node, pod, this.#terminating.signal);
     if (!this.#sandbox) return;
     this.#publish();
@@ -168,7 +177,8 @@ export class PodWorker {
       if (!sidecar && failed) return this.#publish(); // restartPolicy Never: the pod has failed
     }
     this.#initialized = true;
-    for (const container of pod.spec.containers) {
+    const main = pod.spec.containers.filter(({ name }) => !this.#finishedStatus(name));
+    for (const container of main) {
       const policy = pod.spec.restartPolicy ?? 'Always';
       const runner = this.#runner(container, volumes, policy);
       running.push(runner.run());
@@ -177,8 +187,7 @@ export class PodWorker {
       if (this.#terminating.signal.aborted) break;
     }
     this.#publish();
-    const main = Promise.all(running.slice(-pod.spec.containers.length));
-    await Promise.race([main, this.#aborted()]);
+    await Promise.race([Promise.all(running.slice(this.#sidecars.length)), this.#aborted()]);
     await this.#stop(running); // sidecars outlive the others by this
   }
 
@@ -273,8 +282,13 @@ export class PodWorker {
     return containers.map(
       (container) =>
         structuredClone(this.#runners.get(container.name)?.status) ??
+        this.#finishedStatus(container.name) ??
         waitingStatus(container, reason),
     );
+  }
+
+  #finishedStatus(container: string): ContainerStatus | undefined {
+    return this.#finished.find(({ name }) => name === container);
   }
 
   #publish(): void {
