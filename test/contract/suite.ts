@@ -8,6 +8,7 @@ import { deletionContract } from './deletion.ts';
 import { disturbanceContract } from './disturbances.ts';
 import { evictionContract } from './eviction.ts';
 import { execContract } from './exec.ts';
+import { generatedContract } from './generated.ts';
 import { indexedJobContract } from './indexed-jobs.ts';
 import { nameContract } from './names.ts';
 import { networkContract } from './network.ts';
@@ -50,6 +51,7 @@ export function providerContract(name: string, open: () => Promise<Provider>): v
     apiReadingContract(bench);
     nameContract(bench);
     rolloutContract(bench);
+    generatedContract(bench);
     restartContract(bench);
   });
 }

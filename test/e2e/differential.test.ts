@@ -1,4 +1,6 @@
-import { expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { rebootContract } from '../contract/reboots.ts';
+import { Workbench } from '../contract/workbench.ts';
 import { compare, describeDifference } from '../differential/compare.ts';
 import { drawPods } from '../differential/draw.ts';
 import { openCluster, runPods } from '../differential/run.ts';
@@ -7,16 +9,20 @@ import { findLab } from './lab.ts';
 const lab = findLab();
 if (lab.missing !== null) console.log(`skipped: the differential test: ${lab.missing}`);
 
-test.skipIf(lab.missing !== null)(
-  'generated pods behave on embedded as on kind',
-  { tags: 'nightly', timeout: 1_800_000 },
-  async () => {
+describe.skipIf(lab.missing !== null)('on kind with a worker', { tags: 'nightly' }, () => {
+  const bench = new Workbench();
+  beforeAll(async () => {
+    bench.provider = await openCluster('kind', lab);
+  });
+  afterAll(() => bench.provider?.dispose());
+
+  rebootContract(bench);
+
+  test('generated pods behave as on embedded', { timeout: 1_800_000 }, async () => {
     const pods = drawPods(1, 40);
-    const traceOn = async (name: 'embedded' | 'kind') => {
-      const provider = await openCluster(name, lab);
-      return runPods(provider, pods, console.log).finally(() => provider.dispose());
-    };
-    const differences = compare(pods, await traceOn('embedded'), await traceOn('kind'));
-    expect(differences.map(describeDifference)).toEqual([]);
-  },
-);
+    const kind = await runPods(bench.provider, pods, console.log);
+    const provider = await openCluster('embedded', lab);
+    const embedded = await runPods(provider, pods, console.log).finally(() => provider.dispose());
+    expect(compare(pods, embedded, kind).map(describeDifference)).toEqual([]);
+  });
+});

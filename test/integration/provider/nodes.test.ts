@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { openEmbedded } from '../../../src/provider/embedded/provider.ts';
+import { rebootContract } from '../../contract/reboots.ts';
 import {
   barePod,
   dataClaim,
@@ -201,6 +202,8 @@ test('a reboot keeps the files and modes of an emptyDir on disk, and empties one
   expect(await bench.sh('rebooted', 'cat /disk/file; stat -c %a /disk/file')).toBe('kept\n400');
   expect(await bench.sh('rebooted', 'ls -A /memory; stat -c "%a %g" /memory')).toBe(memoryFolder);
 });
+
+rebootContract(bench);
 
 test('a pod that had ended before the power went keeps no node away, and does not run again', async () => {
   await bench.apply(
