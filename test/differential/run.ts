@@ -44,16 +44,17 @@ export async function openCluster(name: 'embedded' | 'kind', lab: Lab): Promise<
 
 export async function runPods(
   provider: Provider,
-  pods: readonly DrawnPod[],
+  batch: readonly DrawnPod[],
   log: (line: string) => void,
 ): Promise<Trace> {
   const bench = new Workbench();
   bench.provider = provider;
   await bench.apply(witness);
   const { nodeName } = (await bench.ready('witness')).spec as { nodeName: string };
-  const files = pods.map(({ name }) => name).join(' ');
+  const files = batch.map(({ name }) => name).join(' ');
   await bench.sh('witness', `cd /journal; touch ${files}; chmod 666 ${files}`);
   const trace: Trace = {};
+  let pods = batch;
   let last = await look(bench, files);
 
   for (const step of steps) {
@@ -94,7 +95,8 @@ export async function runPods(
         ? { done: true, value: null }
         : { done: false, seen: 'busy pods' };
     }).catch((error: unknown) => {
-      if (!(error instanceof DeadlineError)) throw error; // the trace names the pods
+      // The trace names the pods that are stuck, but a failed action spoils the batch.
+      if (!(error instanceof DeadlineError && error.what === step)) throw error;
     });
     const dials = await dial(
       bench,
@@ -113,8 +115,10 @@ export async function runPods(
     log(
       `${provider.name}, ${step}: ${resting.size} of ${pods.length} pods at rest after ${seconds} s`,
     );
+    // A pod that is stuck would hold up each later step.
+    pods = pods.filter(({ name }) => resting.has(name));
   }
-  for (const { name } of pods) {
+  for (const { name } of batch) {
     await release(bench, last.objects.get(name));
     await provider.remove(`differential=${name}`, bench.signal);
   }
