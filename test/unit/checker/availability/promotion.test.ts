@@ -11,6 +11,7 @@ import { deployedMaster } from '../deployed-master.ts';
 import { type ClusterNow, viewEvent } from '../script-cluster.ts';
 import { ipOf, victim } from '../script-plan.ts';
 import { at, indexedFault, runIndexOf } from '../small-index.ts';
+import { stallFrom } from '../structure/bare-index.ts';
 import { promotionFinding } from '../verdict/weighed-checks.ts';
 
 const noMoments: Moments = momentsOf(runIndexOf([]), indexedFault({ targets: [] }), []);
@@ -145,6 +146,16 @@ describe('a master that hangs until its kubelet restarts it', () => {
     });
     expect(startedAgain(39_999)?.verdict).toBe('inconclusive');
     expect(startedAgain(40_000)?.verdict).toBe('fail');
+  });
+  test('a stall of the host excuses the failure only if too little time is left', () => {
+    // Silent for 35 s, of which the elections may take 30 s.
+    const run = runIndexOf([at(45_000, view(45_000, 'second'))]);
+    const stalledFor = (seconds: number) =>
+      promotionFinding({ ...run, ...stallFrom(20, 20 + seconds) }, indexedFault(paused), {
+        target: victim,
+        moments: noMoments,
+      })?.verdict;
+    expect([5, 5.1].map(stalledFor)).toEqual(['fail', 'inconclusive']);
   });
   test('the same server that answers again was not started again', () => {
     expect(judged(paused, {}, [at(15_200, view(15_200, 'first'))])?.verdict).toBe('fail');

@@ -72,6 +72,15 @@ test.each([
   expect(unloadedKeys(run, 15e6)).toEqual([]);
 });
 
+test.each([0, 1])('a shared key has load until its last pod is lost, which is pod %i', (last) => {
+  const run = twoPods((pod, s) => ({
+    key: 'k0',
+    ...(s >= (pod === last ? 17 : 13) && failed(notReported)),
+  }));
+  expect(unloadedKeys(run)).toMatchObject([{ key: 'k0', last: { index: last } }]);
+  expect(unloadedKeys(run, 15e6)).toEqual([]);
+});
+
 test('only the lost pod gets its reason, and the number of lost writes is then not exact', () => {
   const run = twoPods(
     lostAt15,

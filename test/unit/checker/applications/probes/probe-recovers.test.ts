@@ -113,6 +113,7 @@ describe('before the fault', () => {
     ['never succeeded', () => 'failed', 'never succeeded before the fault: exit code 1'],
     ['could not be tried', () => 'untried', 'could not be tried before the fault'],
     ['was not tried', () => null, 'finished no try'],
+    ['was tried only later', outFor(0, 20, null), 'finished no try before the fault'],
     ['was not steady', (second) => (Math.floor(second) % 2 ? 'ok' : 'failed'), 'was not steady'],
     ['had stopped working', outFor(18, 200), 'was not steady'],
     ['worked only once', (second) => (second === 19.5 ? 'ok' : 'failed'), 'only once'],
