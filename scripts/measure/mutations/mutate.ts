@@ -2,14 +2,16 @@
 
 import { createHash } from 'node:crypto';
 import { parseAst } from 'vitest/node';
+import type { Replacement } from './replace.ts';
 
 export interface Mutation {
   readonly file: string;
   readonly line: number;
+  /** The text that the switch encloses, which may be only a part of `original`. */
   readonly start: number;
   readonly end: number;
   readonly original: string;
-  readonly replacement: boolean | 'some' | 'every';
+  readonly replacement: Replacement;
 }
 
 interface SyntaxNode {
@@ -23,7 +25,11 @@ interface SyntaxNode {
 const explaining =
   /^src\/checker\/(causes|diagnostics|fixes|profile|warnings)\/|(advice-catalogue|headline|figures|texts|symptoms)\.ts$/;
 const comparisons: readonly unknown[] = ['===', '!==', '==', '!=', '<', '<=', '>', '>='];
+const signs: readonly unknown[] = ['+', '-', '+=', '-='];
 const values = ['Literal', 'TemplateLiteral', 'ObjectExpression', 'ArrayExpression'];
+const listReaders: readonly unknown[] = ['map', 'flatMap', 'reduce', 'some', 'every'];
+
+type Span = Pick<SyntaxNode, 'start' | 'end'>;
 
 export function decidesVerdict(file: string): boolean {
   return file.startsWith('src/checker/') && !explaining.test(file);
@@ -31,9 +37,9 @@ export function decidesVerdict(file: string): boolean {
 
 export function findMutations(file: string, source: string): Mutation[] {
   const found = new Map<string, Mutation>();
-  const add = ({ start, end }: SyntaxNode, ...replacements: Mutation['replacement'][]): void => {
-    const line = source.slice(0, start).split('\n').length;
-    const original = source.slice(start, end).replace(/\s+/g, ' ');
+  const addPart = (shown: Span, { start, end }: Span, ...replacements: Replacement[]): void => {
+    const line = source.slice(0, shown.start).split('\n').length;
+    const original = source.slice(shown.start, shown.end).replace(/\s+/g, ' ');
     for (const replacement of replacements)
       found.set(`${start} ${end} ${replacement}`, {
         file,
@@ -44,9 +50,24 @@ export function findMutations(file: string, source: string): Mutation[] {
         replacement,
       });
   };
+  const add = (node: Span, ...replacements: Replacement[]): void =>
+    addPart(node, node, ...replacements);
+  const visitCall = (call: SyntaxNode, list: SyntaxNode, method: SyntaxNode): void => {
+    const { name } = method;
+    if (name === 'some') add(method, 'every');
+    if (name === 'every') add(method, 'some');
+    if (listReaders.includes(name) && !mayShortCircuit(list)) add(list, 'first item only');
+    const [callback] = call.arguments as SyntaxNode[];
+    if (callback?.type === 'SpreadElement') return;
+    const shown = { start: method.start, end: call.end };
+    if (name === 'filter' && callback) addPart(shown, callback, 'unfiltered');
+    // A switch around the closing parenthesis becomes the argument of a call that has none.
+    const comparator = callback ?? { start: call.end - 1, end: call.end };
+    if (name === 'sort' || name === 'toSorted') addPart(shown, comparator, 'unsorted', 'reversed');
+  };
   const visit = (node: SyntaxNode): void => {
     if (isWording(node)) return;
-    const { type, operator, test, callee } = node;
+    const { type, operator, test, callee, right } = node;
     if (isAndOr(node))
       for (const operand of [node.left, node.right].filter(isNode))
         if (operand.operator !== operator && !values.includes(operand.type))
@@ -54,10 +75,11 @@ export function findMutations(file: string, source: string): Mutation[] {
     if (comparisons.includes(operator)) add(node, true, false);
     const branches = type === 'IfStatement' || type === 'ConditionalExpression';
     if (branches && isNode(test) && !isAndOr(test)) add(test, true, false);
-    if (isNode(callee) && !callee.computed && isNode(callee.property)) {
-      if (callee.property.name === 'some') add(callee.property, 'every');
-      if (callee.property.name === 'every') add(callee.property, 'some');
-    }
+    if (signs.includes(operator) && isNode(right) && !isText(node))
+      addPart(node, right, 'other sign');
+    if (type === 'ForOfStatement' && isNode(right)) add(right, 'first item only');
+    if (isNode(callee) && !callee.computed && isNode(callee.object) && isNode(callee.property))
+      visitCall(node, callee.object, callee.property);
     for (const child of Object.values(node).flat()) if (isNode(child)) visit(child);
   };
   visit(parseAst(source, { lang: 'ts' }) as unknown as SyntaxNode);
@@ -70,6 +92,19 @@ function isNode(value: unknown): value is SyntaxNode {
 
 function isAndOr({ operator }: SyntaxNode): boolean {
   return operator === '&&' || operator === '||';
+}
+
+/** A switch around `a?.b` would end the optional chain, and `a?.b.map(f)` would then throw. */
+function mayShortCircuit(node: unknown): boolean {
+  if (!isNode(node)) return false;
+  return node.optional === true || mayShortCircuit(node.object ?? node.callee);
+}
+
+/** A string, or a concatenation with one. */
+function isText(node: unknown): boolean {
+  if (!isNode(node)) return false;
+  if (signs.includes(node.operator)) return isText(node.left) || isText(node.right);
+  return typeof node.value === 'string' || isWording(node);
 }
 
 /** A template, a phrase, or a choice between such texts. A single word may be a verdict or an id. */
@@ -102,7 +137,7 @@ export function withSwitches(file: string, source: string, mutations: readonly M
     .sort(([, a], [, b]) => a.end - a.start - (b.end - b.start));
   for (const [id, { start, end, replacement }] of innerFirst) {
     const call = `mutationSwitch(${id}, ${JSON.stringify(replacement)}, `;
-    const isMethod = typeof replacement === 'string';
+    const isMethod = replacement === 'some' || replacement === 'every';
     if (isMethod && source[start - 2] !== '?') characters[start - 1] = '';
     characters[start] = `${isMethod ? `[${call}'` : call}${characters[start]}`;
     characters[end - 1] += isMethod ? "')]" : ')';

@@ -3,6 +3,7 @@
 import { registerHooks } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
 import { collect, type Test } from './collect.ts';
+import { type Replacement, replace } from './replace.ts';
 
 /** One test, or a whole file if the file computes results while it loads. */
 export interface Trial {
@@ -37,10 +38,11 @@ registerHooks({
 // Vitest's fake timers read their defaults from this global.
 Reflect.set(globalThis, '__vitest_worker__', { config: {} });
 Object.assign(globalThis, {
-  mutationSwitch(id: number, replacement: boolean | string, value: unknown): unknown {
-    if (Boolean(value) === replacement) return value;
-    if (active === null) changedBy.add(id);
-    return id === active ? replacement : value;
+  mutationSwitch(id: number, replacement: Replacement, value: unknown): unknown {
+    return replace(replacement, value, () => {
+      if (active === null) changedBy.add(id);
+      return id === active;
+    });
   },
 });
 
