@@ -24,6 +24,8 @@ const entries = [
   { stub: 'action.cjs', run: 'runAction', source: 'src/main.ts' },
   { stub: 'post.cjs', run: 'runPost', source: 'src/post.ts' },
   { stub: 'cli.cjs', run: 'runCli', source: 'src/cli.ts' },
+  // A worker thread. A bundle of its own would repeat the checker.
+  { stub: 'judge.cjs', run: 'runJudge', source: 'src/run/fault/judge/thread-main.ts' },
 ] as const;
 
 const apiSource = 'src/api.ts';

@@ -5,10 +5,12 @@ import type { WriteError } from '../model/errors.ts';
 import { type ChaosErrorOptions, DeadlineError, type ErrorSubject } from '../model/errors.ts';
 import type { SetupFailure } from '../model/event/lifecycle.ts';
 import type { ServerSettings } from '../model/event/settings.ts';
+import type { RunEvent } from '../model/event.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { PodState } from '../model/kube/pod.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Violation } from '../model/verdict/violation.ts';
+import type { AnsweringThread } from '../platform/answering-thread.ts';
 import type { Clock } from '../platform/clock.ts';
 import { inNamespace } from '../provider/in-namespace.ts';
 import type { Provider, Undo } from '../provider/provider.ts';
@@ -17,6 +19,7 @@ import type { Setup } from '../source/setup.ts';
 import type { ReportFolder } from '../stored/report-folder.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { PackedClient } from './clients/client-objects.ts';
+import type { Question } from './fault/judge/questions.ts';
 import type { ObserverClient } from './watch/observer-client.ts';
 import type { Progress } from './watch/progress.ts';
 import type { Recorder } from './watch/recorder.ts';
@@ -91,6 +94,10 @@ interface RunState {
    * begins or the audit ends, so several waits draw on this. It is 0 for one that did not recover.
    */
   extensionLeftMs: number;
+  /** The thread that judges the evidence so far, while it works. */
+  judge?: AnsweringThread<RunEvent, Question>;
+  /** Records a fresh list of the pods, or gives up after a few seconds. Set by their watch. */
+  listPodsBeforeFault?: () => Promise<void>;
   /** The clients' Deployments to which a fault has added a pod. */
   enlarged?: Set<string>;
   /** The sampled keys by fault and shard. Key names are sensitive, so they stay in memory. */

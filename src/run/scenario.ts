@@ -25,6 +25,7 @@ import { followFault } from './fault/follow-fault.ts';
 import { aimFault } from './fault/inject/inject.ts';
 import { refuseDataLoss } from './fault/inject/only-copy.ts';
 import { beginsJointGroup, followJointGroup } from './fault/joint-group.ts';
+import { startJudge } from './fault/judge/judge.ts';
 import { awaitStable } from './fault/recovery/after-handover.ts';
 import { awaitApplications } from './fault/recovery/await-applications.ts';
 import { extendObservation } from './fault/recovery/extend-observation.ts';
@@ -67,6 +68,7 @@ export function runScenario(context: RunContext): Promise<void> {
 }
 
 async function runPhases(context: RunContext): Promise<void> {
+  using _judge = context.plan.faults.assertOnly ? null : startJudge(context);
   await phase(context, 'deploy', () => deploy(context));
   await using watching = await watchAndObserve(context);
   if (context.plan.setup.existing && context.plan.faults.assertOnly) {
@@ -203,7 +205,7 @@ async function injectFaults(
       repeatUndecided(context, {
         undecided: () => undecidedSoFar(context),
         obstacle: async () =>
-          violation() ?? ((await isHealthy()) ? null : 'the set-up is not healthy again'),
+          (await violation()) ?? ((await isHealthy()) ? null : 'the set-up is not healthy again'),
         targets: (number) => aimFault(context, keys, number, expectation).targets,
         failover: inject,
       }),

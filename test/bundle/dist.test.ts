@@ -17,6 +17,8 @@ import { measureCheck } from '../../bench/check.ts';
 import { compressReport, writeScaledReport } from '../../bench/scaled-report.ts';
 import { buildApi, buildEntries, buildPod } from '../../scripts/build.ts';
 import { licenceNotices } from '../../scripts/licence-notices.ts';
+import { startAnsweringThread } from '../../src/platform/answering-thread.ts';
+import { scriptRun } from '../unit/checker/script.ts';
 import { refuse, scriptedApi } from '../unit/kube/client/scripted-api.ts';
 
 /**
@@ -145,4 +147,12 @@ describe('without node_modules', () => {
   test('bad input ends with 64', () => {
     expect(cli('run', '--nonsense').status).toBe(64);
   });
+});
+
+test("the judge's thread answers from the bundle", { timeout: 120_000 }, async () => {
+  const { plan, topology, events } = scriptRun({ backMs: null });
+  using thread = startAnsweringThread(join(dir, 'judge.cjs'), 100_000);
+  for (const event of events) thread.tell(event);
+  const question = { name: 'hasFailedForGood', args: [], plan, topology, nowUs: 0, columns: null };
+  expect(await thread.ask(question, new AbortController().signal)).toBe(true);
 });

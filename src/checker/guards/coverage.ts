@@ -34,6 +34,8 @@ export const maxPollGapUs = 2_500_000;
  * Kubernetes is listed five times a second, but an API server on a busy machine may be slow, µs.
  */
 const maxListGapUs = 5_000_000;
+/** A list that was made for an injection shows the pods at that injection, if so recent, µs. */
+const maxListAgeUs = 1_000_000;
 
 /**
  * The periods without proof up to `endUs`; null for evidence of an old version without such lines.
@@ -151,6 +153,9 @@ function unlisted(events: readonly RunEvent[], endUs: number): readonly Span[] {
   const spans: Span[] = [];
   let provenUs = 0;
   let missing = false;
+  let isBeforeFault = false;
+  /** The last span is only the wait for an unchanged list, so the next such list proves it empty. */
+  let wasSlowAnswer = false;
   for (const event of events) {
     if (event.kind === 'pod' && event.part === 'redis') {
       const { uid } = event.pod;
@@ -158,6 +163,10 @@ function unlisted(events: readonly RunEvent[], endUs: number): readonly Span[] {
       turns.set(uid, event.turn ?? 0);
     } else if (event.kind === 'pod-gone') {
       turns.delete(event.uid);
+    } else if (event.kind === 'fault' && event.stage === 'inject') {
+      if (isBeforeFault && !missing && event.atUs - provenUs <= maxListAgeUs)
+        provenUs = event.atUs + 1;
+      isBeforeFault = false;
     } else if (event.kind === 'listed') {
       const matchesEvents =
         event.pods.length === turns.size &&
@@ -166,9 +175,13 @@ function unlisted(events: readonly RunEvent[], endUs: number): readonly Span[] {
         missing = true;
         continue;
       }
-      if (missing || event.atUs - provenUs > maxListGapUs) {
-        spans.push({ fromUs: provenUs, toUs: event.atUs });
-      }
+      const unchangedUntilUs = missing ? undefined : event.unchangedUntilUs;
+      if (unchangedUntilUs !== undefined && wasSlowAnswer) spans.pop();
+      const fromUs = Math.max(provenUs, unchangedUntilUs ?? 0);
+      const isGap = missing || event.atUs - fromUs > maxListGapUs;
+      if (isGap) spans.push({ fromUs, toUs: event.atUs });
+      wasSlowAnswer = isGap && unchangedUntilUs !== undefined;
+      isBeforeFault = event.beforeFault === true;
       provenUs = event.atUs;
       missing = false;
     }

@@ -20,7 +20,10 @@ interface ClockEvent {
   readonly boot?: string;
 }
 
-/** Nothing came from the observer between these times, µs since run start. */
+/**
+ * The observer was silent, restarted or dropped events between these times, µs since run start.
+ * Old versions also recorded the pauses of its reader.
+ */
 interface BlindEvent {
   readonly kind: 'blind';
   readonly fromUs: number;

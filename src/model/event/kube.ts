@@ -44,6 +44,14 @@ interface PodGoneEvent {
 interface ListedEvent {
   readonly kind: 'listed';
   readonly pods: readonly { readonly uid: string; readonly turn: number }[];
+  /**
+   * Set if every pod and EndpointSlice has the uid and resourceVersion of the previous such event.
+   * It is when this list was requested, µs since run start, because its answer may have been read
+   * much later. Old versions did not record it.
+   */
+  readonly unchangedUntilUs?: number;
+  /** The run waited for this list, and then injected a fault. */
+  readonly beforeFault?: true;
 }
 
 /**

@@ -65,7 +65,7 @@ export async function audit(
   );
   // The last fault is judged to the end of these reads.
   await extendWindow(context);
-  // On a busy host that last look blocks the run for seconds, and their polls are still unread.
+  // A busy host may have paused the run for seconds, and their polls are still unread.
   if (context.state.extensionLeftMs > 0) await awaitFreshPolls(context, []);
 }
 

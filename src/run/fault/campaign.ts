@@ -1,21 +1,18 @@
-import { takeovers } from '../../checker/availability/takeovers.ts';
-import { stallWindows } from '../../checker/data/loss-window.ts';
 import { wantsFailure } from '../../checker/expected-failure.ts';
-import { indexEvidence } from '../../checker/index-evidence.ts';
 import { loadCheckerFor } from '../../checker/loads/catalogue.ts';
-import { phaseUs } from '../../checker/phases.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { randomOfFault } from '../../fault/draw.ts';
 import { formatMs } from '../../model/duration.ts';
 import { appendsCrash, overlappingNumbers, stepOfNumber, stepsOf } from '../../model/fault-step.ts';
 import { faultSequence } from '../../topology/plain-delete.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
-import { topologyNow } from '../setup/start/detect-topology.ts';
+import { askChecker, type JudgingContext } from './judge/judge.ts';
 import { leaveOutRemaining } from './leave-out.ts';
 
 /** The part of the run's context that a campaign needs. */
 export interface CampaignContext
-  extends Pick<TopologyContext, 'plan' | 'clock' | 'recorder' | 'progress' | 'signal'> {
+  extends JudgingContext,
+    Pick<TopologyContext, 'clock' | 'progress'> {
   readonly topology: Pick<TopologyContext['topology'], 'failovers' | 'defaults' | 'timing'>;
   readonly setup: Pick<TopologyContext['setup'], 'topology'> & {
     readonly app: Pick<TopologyContext['setup']['app'], 'own'>;
@@ -28,10 +25,10 @@ interface Campaign {
   failover(number: number): Promise<void>;
   /** Describes a consistency violation that was already seen; null when there is none. */
   contradiction(): string | null;
-  /** Whether a fault has failed a check so far. Asking holds up the load. */
+  /** Whether a fault has failed a check so far. */
   hasFailed?(): Promise<boolean>;
   /** Called when all faults of the plan were injected; `violation` says why no more may follow. */
-  afterPlanned?(violation: () => string | null): Promise<void>;
+  afterPlanned?(violation: () => Promise<string | null>): Promise<void>;
 }
 
 /**
@@ -51,9 +48,11 @@ export async function campaign(
   const untilUs = faults.minutes == null ? startUs : startUs + faults.minutes * 60e6;
   const nextNumber = (number: number) => number + 1 + overlappingNumbers(faults, number).length;
   const keepsGoing = faults.keepGoing || (appendsCrash(plan) && wantsFailure(plan));
-  const endingViolation = (): string | null => {
+  const endingViolation = async (): Promise<string | null> => {
     const violation = keepsGoing || mayLoseWrites(context) ? null : contradiction();
-    return violation !== null && !stallReplacedMaster(context) ? violation : null;
+    return violation === null || (await askChecker(context, 'stallReplacedMaster'))
+      ? null
+      : violation;
   };
   for (
     let number = 1;
@@ -61,8 +60,9 @@ export async function campaign(
     number = nextNumber(number)
   ) {
     // A crash that is left out has its own note.
-    if (leaveOutRemaining(context, number - 1, minFaults() - Number(appendsCrash(plan)))) return;
-    const violation = number > 1 ? endingViolation() : null;
+    if (await leaveOutRemaining(context, number - 1, minFaults() - Number(appendsCrash(plan))))
+      return;
+    const violation = number > 1 ? await endingViolation() : null;
     if (violation !== null) return end(context, `no more faults after ${number - 1}: ${violation}`);
     if (number > 1 && appendsCrash(plan) && !keepsGoing && (await hasFailed?.()))
       return end(context, `no more faults after ${number - 1}: a check has failed`);
@@ -98,17 +98,6 @@ function mayLoseWrites({ plan, setup, recorder }: CampaignContext): boolean {
         event.kind === 'fault' && (event.traits?.joint || traitsOf(event).losses !== 'none'),
     )
   );
-}
-
-/**
- * Whether a healthy master was replaced while the host was stalled. That makes counters repeat too,
- * and the checker does not hold it against the set-up.
- */
-function stallReplacedMaster({ plan, setup, recorder: { events } }: CampaignContext): boolean {
-  const topology = topologyNow(setup.topology, events);
-  const run = indexEvidence({ plan, topology, events, operations: [] });
-  const load = { fromUs: phaseUs(events, 'load-before', 'begin') ?? 0, toUs: run.endUs };
-  return stallWindows({ ...run, takeovers: takeovers({ ...run, load }) }).length > 0;
 }
 
 /**

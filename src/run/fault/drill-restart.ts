@@ -1,6 +1,4 @@
 /** The end of a restore drill: a restart, which shows a restore that also replaces newer data. */
-import { destroyedShards } from '../../checker/data/restore.ts';
-import { indexEvidence } from '../../checker/index-evidence.ts';
 import { ofKind } from '../../checker/run-index.ts';
 import { isDrill } from '../../fault/catalogue.ts';
 import type { Injection } from '../../fault/fault.ts';
@@ -17,7 +15,6 @@ import type { TopologyContext } from '../context.ts';
 import { canaryValue, readServices } from '../evidence/audit.ts';
 import { collectLogs, keepLogsBeforeFault } from '../evidence/collect-logs.ts';
 import type { RunKeys } from '../keys.ts';
-import { topologyNow } from '../setup/start/detect-topology.ts';
 import { throwIfInfrastructureFailed } from '../setup/start/infrastructure-failure.ts';
 import { awaitHealthy } from '../setup/start/settle.ts';
 import { recoveryTimeoutMs, timingOf } from '../watch/fault-timing.ts';
@@ -26,6 +23,7 @@ import { redisServers, sentinelServers } from '../watch/world.ts';
 import { save } from './disk/save.ts';
 import { injectionOf } from './inject/injection.ts';
 import { awaitStopped } from './inject/landing.ts';
+import { askChecker } from './judge/judge.ts';
 
 const id = 'restart';
 const newer = 'newer than the backup';
@@ -42,7 +40,7 @@ const freezeMs = 900_000;
  */
 export async function restartRestored(context: TopologyContext, keys: RunKeys): Promise<void> {
   const { plan, recorder, topology, progress, signal } = context;
-  const restored = isDrill(plan) ? restoredCanaries(context, keys) : [];
+  const restored = isDrill(plan) ? await restoredCanaries(context, keys) : [];
   if (restored.length === 0) return;
   await collectLogs(context);
   recorder.record({ kind: 'measuring' });
@@ -83,16 +81,14 @@ export async function restartRestored(context: TopologyContext, keys: RunKeys): 
 }
 
 /** The canaries that the audit found although a fault had destroyed every copy. */
-function restoredCanaries({ plan, setup, recorder }: TopologyContext, keys: RunKeys): string[] {
-  const { events } = recorder;
-  const topology = topologyNow(setup.topology, events);
-  const run = indexEvidence({ plan, topology, events, operations: [] });
-  const shards = run.faults.flatMap(destroyedShards);
-  const found = ofKind(events, 'canary').flatMap(({ stage, key, value, expected }) =>
-    stage === 'after' && value === expected ? key : [],
+function restoredCanaries(context: TopologyContext, keys: RunKeys): Promise<readonly string[]> {
+  const found = ofKind(context.recorder.events, 'canary').flatMap(
+    ({ stage, key, value, expected }) => (stage === 'after' && value === expected ? key : []),
   );
-  return keys.canaries.filter(
-    (key) => found.includes(key) && shards.some((shard) => run.covers(shard, key)),
+  return askChecker(
+    context,
+    'destroyedKeys',
+    keys.canaries.filter((key) => found.includes(key)),
   );
 }
 

@@ -1,16 +1,11 @@
-import { type Evidence, ofKind } from '../../checker/run-index.ts';
-import {
-  hasFailedFault,
-  mayBeUndecided,
-  type UndecidedFault,
-  undecidedFaults,
-} from '../../checker/undecided.ts';
+import { ofKind } from '../../checker/run-index.ts';
+import type { UndecidedFault } from '../../checker/undecided.ts';
 import { haveSameRoles } from '../../checker/verdict/repeats.ts';
 import { attemptId } from '../../model/event/fault.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { faultId, firstOfOverlap, isCrash, overlappingNumbers } from '../../model/fault-step.ts';
 import { NoFaultTarget, type RunContext } from '../context.ts';
-import { topologyNow } from '../setup/start/detect-topology.ts';
+import { askChecker, type JudgingContext } from './judge/judge.ts';
 
 /** The part of the run's context that repeats need. */
 export interface RepeatContext extends Pick<RunContext, 'plan' | 'recorder' | 'progress'> {
@@ -90,40 +85,22 @@ function meetsBackOff(
   return repeats.targets(number).some(({ uid }) => killed.includes(uid));
 }
 
-type JudgingContext = RepeatContext & Pick<RunContext, 'history' | 'clock' | 'signal'>;
-
-/** Judging more requests than this would hold up the load for long enough to count as a stall. */
+/** Judging more requests than this takes too much of the CPU that the load needs. */
 const maxJudgedRequests = 500_000;
 
-/** The load catches up within this time after judging has held it up, ms. */
-const catchUpMs = 500;
-
 /** The undecided faults of a running load. */
-export async function undecidedSoFar(context: JudgingContext): Promise<readonly UndecidedFault[]> {
-  const { setup, recorder, history, progress } = context;
-  const { events } = recorder;
-  const topology = topologyNow(setup.topology, events);
-  if (!mayBeUndecided({ topology, events })) return [];
-  if (history.size > maxJudgedRequests) {
-    progress.say('no fault is repeated: the history is too long to judge under load');
+export async function undecidedSoFar(
+  context: JudgingContext & RepeatContext,
+): Promise<readonly UndecidedFault[]> {
+  if (!(await askChecker(context, 'mayBeUndecided'))) return [];
+  if (context.history.size > maxJudgedRequests) {
+    context.progress.say('no fault is repeated: the history is too long to judge under load');
     return [];
   }
-  return judgeUnderLoad(context, undecidedFaults);
+  return askChecker(context, 'undecidedFaults');
 }
 
 /** Whether a fault has failed a check so far. */
 export async function hasFailedSoFar(context: JudgingContext): Promise<boolean> {
-  return context.history.size <= maxJudgedRequests && judgeUnderLoad(context, hasFailedFault);
-}
-
-async function judgeUnderLoad<Result>(
-  { plan, setup, recorder: { events }, history, clock, signal }: JudgingContext,
-  judge: (evidence: Evidence) => Result,
-): Promise<Result> {
-  const topology = topologyNow(setup.topology, events);
-  const beginUs = clock.nowUs();
-  const result = judge({ plan, topology, events, operations: history.soFar() });
-  // A load that ended right now would seem to end in an outage.
-  await clock.sleep(Math.min(catchUpMs, Math.ceil((clock.nowUs() - beginUs) / 1000)), signal);
-  return result;
+  return context.history.size <= maxJudgedRequests && askChecker(context, 'hasFailedFault');
 }

@@ -1,10 +1,12 @@
 import type { Operation } from '../../model/operation.ts';
 
+/** The numbers of acknowledged requests, by the bucket of time in which they started. */
+export type AcknowledgedCounts = ReadonlyMap<number, number>;
+
 /** Counts acknowledged requests by their start, while the history is still being written. */
 interface AcknowledgedTally {
   add(operation: Pick<Operation, 'outcome' | 'startUs'>): void;
-  /** Never more than the checker will count: it leaves out the bucket that `fromUs` cuts. */
-  since(fromUs: number): number;
+  readonly counts: AcknowledgedCounts;
 }
 
 const bucketUs = 100_000;
@@ -17,10 +19,13 @@ export function tallyAcknowledged(): AcknowledgedTally {
       const bucket = Math.floor(startUs / bucketUs);
       counts.set(bucket, (counts.get(bucket) ?? 0) + 1);
     },
-    since(fromUs) {
-      let sum = 0;
-      for (const [bucket, count] of counts) if (bucket * bucketUs >= fromUs) sum += count;
-      return sum;
-    },
+    counts,
   };
+}
+
+/** Never more than the checker will count: it leaves out the bucket that `fromUs` cuts. */
+export function acknowledgedSince(counts: AcknowledgedCounts, fromUs: number): number {
+  let sum = 0;
+  for (const [bucket, count] of counts) if (bucket * bucketUs >= fromUs) sum += count;
+  return sum;
 }

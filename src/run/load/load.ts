@@ -117,7 +117,7 @@ export async function startLoad(
   };
   return {
     ...load,
-    acknowledgedSince: tally.since,
+    acknowledgedByStart: tally.counts,
     [Symbol.asyncDispose]: stop,
     async drain() {
       await stop();

@@ -6,13 +6,13 @@ import type { HttpProtocol } from '../../workload/http-target.ts';
 import { type GeneratorSample, startOpenLoop } from '../../workload/open-loop.ts';
 import { openHttpTarget } from '../../workload/undici-target.ts';
 import { warmUp } from '../../workload/warm-up.ts';
+import type { AcknowledgedCounts } from './acknowledged-tally.ts';
 
 /** A load that is running, with its history on disk. */
 export interface Load extends AsyncDisposable {
   /** The number of acknowledged requests so far, by key. */
   readonly acknowledged: ReadonlyMap<string, number>;
-  /** At least this many requests that started at or after a time of the run were acknowledged. */
-  readonly acknowledgedSince?: (fromUs: number) => number;
+  readonly acknowledgedByStart?: AcknowledgedCounts;
   /** The same as `acknowledged` for each client library that counts for the verdict. */
   readonly ofClients?: () => readonly ReadonlyMap<string, number>[];
   /** The keys that get no more requests, because their generator pods are lost. */

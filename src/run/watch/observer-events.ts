@@ -11,8 +11,11 @@ export interface ObserverEvents {
   read(line: string): void;
 }
 
-/** The observer sends a heartbeat every 250 ms; a longer silence is a coverage gap. */
-const silenceUs = 1_000_000;
+/**
+ * The observer reports its polls every second, and sends a heartbeat every 250 ms. A reader that
+ * comes back gets only the reports, so a coverage gap is a longer silence than both together.
+ */
+const silenceUs = 1_250_000;
 
 export function observerEvents(
   { clock, zeroUs, record }: RunClock,
@@ -20,14 +23,17 @@ export function observerEvents(
 ): ObserverEvents {
   const turns = startTurns();
   let lastSeq = 0;
-  let lastHeardUs = clock.nowUs();
-  let lastEventUs = lastHeardUs - zeroUs;
-  const heard = () => {
-    const nowUs = clock.nowUs();
-    if (nowUs - lastHeardUs > silenceUs) {
-      record({ kind: 'blind', fromUs: lastHeardUs - zeroUs, toUs: nowUs - zeroUs });
+  // Both are times at which the observer wrote a line, so a pause of this process is no silence.
+  let lastHeardUs = clock.nowUs() - zeroUs;
+  let lastEventUs = lastHeardUs;
+  let hasRestarted = false;
+  const heard = (atUs: number) => {
+    if (atUs <= lastHeardUs) return;
+    if (hasRestarted || atUs - lastHeardUs > silenceUs) {
+      record({ kind: 'blind', fromUs: lastHeardUs, toUs: atUs });
     }
-    lastHeardUs = nowUs;
+    hasRestarted = false;
+    lastHeardUs = atUs;
   };
   return {
     get next() {
@@ -35,15 +41,16 @@ export function observerEvents(
     },
     reset() {
       lastSeq = 0;
+      hasRestarted = true;
       turns.reset();
     },
     read(line) {
-      heard();
       const { seq, atUs, ...body } = JSON.parse(line) as {
         seq?: number;
         atUs: number;
         kind: string;
       };
+      heard(toRunUs(atUs));
       if (seq !== undefined) lastSeq = seq;
       if (body.kind === 'beat') return;
       if (body.kind === 'gap') {

@@ -376,6 +376,27 @@ test('a NetworkPolicy admits only the peers that it names', async () => {
   expect(await dial('stranger')).toBe('');
 });
 
+test('an address without a pod refuses every dial, and a Sentinel that dials it stays idle', async () => {
+  const gone = '10.244.200.200';
+  const script = `echo 'sentinel monitor m ${gone} 6379 1' > /data/s.conf; exec redis-server /data/s.conf --sentinel`;
+  await provider.apply([pod('dialler', { command: ['sh', '-c', script] })], signal);
+  await statusOf('dialler', ({ phase }) => phase === 'Running');
+  const dials = `for i in $(seq 20); do timeout 20 bash -c 'cat < /dev/tcp/${gone}/6379' 2>&1 | tail -1; done`;
+  expect((await run('dialler', ['bash', '-c', dials])).match(/No route to host/g)).toHaveLength(20);
+  const info = () => run('dialler', ['redis-cli', '-p', '26379', 'INFO']);
+  const field = (text: string, name: string) =>
+    Number(new RegExp(`^${name}:([\\d.]+)`, 'm').exec(text)?.[1]);
+  const wait = { what: 'some dials of the Sentinel', timeoutMs: 60_000, everyMs: 500, signal };
+  const text = await waitFor(wait, async () => {
+    const value = await info();
+    return field(value, 'uptime_in_seconds') >= 5
+      ? { done: true, value }
+      : { done: false, seen: value };
+  });
+  const cpuSeconds = field(text, 'used_cpu_sys') + field(text, 'used_cpu_user');
+  expect(cpuSeconds / field(text, 'uptime_in_seconds')).toBeLessThan(0.05);
+});
+
 test('two nodes on one machine do not meet', async () => {
   const other = await open();
   onTestFinished(() => other.dispose());

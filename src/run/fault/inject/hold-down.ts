@@ -78,7 +78,7 @@ export async function awaitLandingAndPromotion(
     injected.progress.promoted = true;
     const promotedUs = context.clock.nowUs();
     const forApplications = holdForWatched(context, watched, injected);
-    if (wasHandedOver(context, injected))
+    if (await wasHandedOver(context, injected))
       context.progress.say('this was a planned handover, not a detected failure');
     if (await holdAfterHandover(context, injected, load, forApplications.isPending)) return;
     const heldMs = (context.clock.nowUs() - promotedUs) / 1000;

@@ -97,6 +97,7 @@ export async function injectFault(
   if (hasSnapshotRule(plan.faults, fault) && !hasReplicas && !joint)
     await recordLastSnapshot(context, injection, aimed);
 
+  await context.state.listPodsBeforeFault?.();
   for (const target of targets) {
     progress.say(
       `injecting ${fault.name}: ${target.pod} (${target.ip}, ${targetRoleText(target)})`,

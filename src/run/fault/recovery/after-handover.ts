@@ -1,31 +1,22 @@
-import { isHandoverOf } from '../../../checker/availability/timeline.ts';
-import { indexFaults } from '../../../checker/index-faults.ts';
 import { holdAfterHandoverMs, stableAfterHandoverMs } from '../../../expectations/handover.ts';
 import { holdAfterPromotionMs } from '../../../expectations/hold-after-promotion.ts';
 import { formatMs } from '../../../model/duration.ts';
-import { masteredShard } from '../../../model/fault.ts';
-import { areTogether, isCrash } from '../../../model/fault-step.ts';
+import { isCrash } from '../../../model/fault-step.ts';
 import type { Expectation } from '../../../topology/topology.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';
 import type { Load } from '../../load/recorded-load.ts';
 import { awaitHealthy } from '../../setup/start/settle.ts';
+import { askChecker } from '../judge/judge.ts';
 import { isFailureTimerRunning } from './failure-timers.ts';
 import { recoveryDeadline } from './recovery-deadline.ts';
 
 /** Whether the fault stood alone and every master that it hit handed over, as the checker sees it. */
 export function wasHandedOver(
-  { recorder, topology, plan }: Pick<TopologyContext, 'recorder' | 'topology' | 'plan'>,
+  context: TopologyContext,
   { id, timing }: Pick<InjectedFault, 'id' | 'timing'>,
-): boolean {
-  const events = recorder.events.toSorted((a, b) => a.atUs - b.atUs);
-  const faults = indexFaults(topology, events, recorder.nowUs(), plan.faults);
-  const fault = faults.find((one) => one.id === id);
-  if (!fault || faults.some((one) => areTogether(plan.faults, id, one.id) && one !== fault))
-    return false;
-  const masters = fault.targets.filter((target) => masteredShard(target) !== null);
-  const run = { events, topology, timing };
-  return masters.length > 0 && masters.every((target) => isHandoverOf(run, fault, target));
+): Promise<boolean> {
+  return askChecker(context, 'wasHandedOver', id, timing);
 }
 
 /** How long every client has at the end of a short hold to show that it is still served. */
@@ -46,7 +37,7 @@ export async function holdAfterHandover(
   const { id, step, timing } = injected;
   const usualMs = holdAfterPromotionMs(step, timing.silenceMs);
   if (step.awayMs !== null || usualMs <= holdAfterHandoverMs) return false;
-  if (!wasHandedOver(context, injected)) return false;
+  if (!(await wasHandedOver(context, injected))) return false;
   progress.status(`holding the target down for ${formatMs(holdAfterHandoverMs)} more`);
   await clock.sleep(holdAfterHandoverMs - servedWithinMs, signal);
   const clients = [acknowledged, ...(ofClients?.() ?? [])].map((now) => ({
@@ -57,7 +48,8 @@ export async function holdAfterHandover(
   const isServed = clients.every(({ now, before }) =>
     [...now].every(([key, count]) => count > (before.get(key) ?? 0)),
   );
-  if (!isServed || isApplicationPending() || !wasHandedOver(context, injected)) return false;
+  if (!isServed || isApplicationPending() || !(await wasHandedOver(context, injected)))
+    return false;
   if (await isFailureTimerRunning(context, 'masters')) return false;
   recordShortened(context, id, 'hold', holdAfterHandoverMs, usualMs);
   return true;
@@ -85,7 +77,10 @@ export async function awaitStable(
     (one) =>
       one.kind === 'fault' && one.faultId === injected.id && isCrash(context.plan.faults, one.name),
   );
-  if (stableMs > stableAfterHandoverMs && (hasCrashed || wasHandedOver(context, injected))) {
+  if (
+    stableMs > stableAfterHandoverMs &&
+    (hasCrashed || (await wasHandedOver(context, injected)))
+  ) {
     const startUs = context.clock.nowUs();
     const stayed = await staysHealthy(stableAfterHandoverMs);
     const tookMs = (context.clock.nowUs() - startUs) / 1000;

@@ -2,6 +2,7 @@ import type { RefusalEvent } from '../../../model/event/fault.ts';
 import type { AskReply } from '../../../pod/observer/observer-protocol.ts';
 import { isServerWord } from '../../../redis/outcome.ts';
 import type { TopologyContext } from '../../context.ts';
+import { stallExtension } from '../../watch/stall-aware-wait.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
 
 /**
@@ -22,7 +23,8 @@ const retryMs = 200;
 
 /**
  * Tries to get in without credentials: without a password where one is set, and in plain text where
- * TLS is on. Every server and Sentinel is tried until it has answered or time is up.
+ * TLS is on. Every server and Sentinel is tried until it has answered or time is up, which
+ * host stalls postpone.
  */
 export async function probeUnauthenticated(
   context: TopologyContext,
@@ -45,6 +47,7 @@ export async function probeUnauthenticated(
   ];
   const { clock, signal } = context;
   const untilUs = clock.nowUs() + timeoutMs * 1000;
+  const stalledMs = stallExtension(context, timeoutMs);
   await Promise.all(
     protectedServers.map(async (server) => {
       for (;;) {
@@ -59,7 +62,7 @@ export async function probeUnauthenticated(
           return context.recorder.record(body);
         }
         // A server that does not answer is neither open nor closed.
-        if (clock.nowUs() >= untilUs) return;
+        if (clock.nowUs() >= untilUs + stalledMs() * 1000) return;
         await clock.sleep(retryMs, signal);
       }
     }),

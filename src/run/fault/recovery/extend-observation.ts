@@ -1,22 +1,14 @@
-import { failingBaseline } from '../../../checker/guards/failing-baseline.ts';
-import {
-  baselineShortfall,
-  observationShortfall,
-  type RunningLoad,
-} from '../../../checker/guards/shortfall.ts';
-import { indexEvidence } from '../../../checker/index-evidence.ts';
-import type { Evidence, RunIndex } from '../../../checker/run-index.ts';
 import { maxExtensionMs } from '../../../expectations/observation-windows.ts';
 import { formatMs } from '../../../model/duration.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { Load } from '../../load/recorded-load.ts';
-import { topologyNow } from '../../setup/start/detect-topology.ts';
 import { timingOf } from '../../watch/fault-timing.ts';
 import { stalePolls } from '../../watch/fresh-polls.ts';
+import { askChecker } from '../judge/judge.ts';
 
-type CountedLoad = Pick<Load, 'acknowledged' | 'acknowledgedSince'>;
+type CountedLoad = Pick<Load, 'acknowledged' | 'acknowledgedByStart'>;
 
-/** Each look replays the evidence, on the event loop that also sends the load. */
+/** Each look replays the evidence, which takes CPU from the servers. */
 const lookEveryMs = 1000;
 
 /**
@@ -36,7 +28,12 @@ export async function extendWindow(context: TopologyContext, load?: CountedLoad)
   const limitMs = context.state.extensionLeftMs;
   if (limitMs <= 0) return;
   const waitedMs = await waitWhile(context, 'extending the observation', limitMs, () =>
-    observationShortfall(indexSoFar(context), load ? runningLoad(load) : null),
+    askChecker(
+      context,
+      'observationShortfall',
+      load?.acknowledged.size ?? 0,
+      load?.acknowledgedByStart,
+    ),
   );
   context.state.extensionLeftMs = limitMs - waitedMs;
 }
@@ -51,7 +48,7 @@ export async function awaitBaseline(context: TopologyContext, load: CountedLoad)
     context,
     'postponing the fault',
     maxExtensionMs,
-    () => stalePolls(context) ?? baselineShortfall(indexSoFar(context)),
+    async () => stalePolls(context) ?? askChecker(context, 'baselineShortfall'),
   );
   // A silence of the observer has interrupted the last fault's window too.
   if (waitedMs > 0) await extendWindow(context, load);
@@ -60,14 +57,14 @@ export async function awaitBaseline(context: TopologyContext, load: CountedLoad)
 
 const maxWarmUpMs = 20_000;
 
-/** Gives a user's app whose requests still fail more time to warm up before the first fault. */
+/** Gives an app whose requests still fail more time to warm up before the first fault. */
 export async function awaitWarmUp(context: TopologyContext): Promise<void> {
-  if (context.setup.app.own) return;
-  await waitWhile(context, 'postponing the fault', maxWarmUpMs, () =>
-    failingBaseline(indexSoFar(context, context.history.soFar())) === null
-      ? null
-      : 'requests to the app keep failing',
-  );
+  await waitWhile(context, 'postponing the fault', maxWarmUpMs, async () => {
+    const failing = await askChecker(context, 'failingBaseline');
+    // A refusal of the built-in app is the set-up's failure, and no wait is for a failure to end.
+    const isFinal = context.setup.app.own && failing?.refusal;
+    return failing === null || isFinal ? null : 'requests to the app keep failing';
+  });
 }
 
 /** Waits until nothing is lacking or the limit is reached, and notes it. Returns the ms waited. */
@@ -75,9 +72,9 @@ async function waitWhile(
   { clock, signal, progress, recorder }: TopologyContext,
   action: string,
   limitMs: number,
-  shortfall: () => string | null,
+  shortfall: () => Promise<string | null>,
 ): Promise<number> {
-  const reason = shortfall();
+  const reason = await shortfall();
   if (reason === null) return 0;
   progress.say(`${action} by up to ${formatMs(limitMs)}: ${reason}`);
   const startUs = clock.nowUs();
@@ -86,7 +83,7 @@ async function waitWhile(
   while (lacking !== null && waitedMs() < limitMs) {
     progress.status(lacking);
     await clock.sleep(lookEveryMs, signal);
-    lacking = shortfall();
+    lacking = await shortfall();
   }
   const end = lacking === null ? '' : `; at the limit: ${lacking}`;
   recorder.record({
@@ -94,18 +91,4 @@ async function waitWhile(
     text: `${action} took ${formatMs(waitedMs())}: ${reason}${end}`,
   });
   return waitedMs();
-}
-
-/** The checker's view of the events, as if the run ended now. */
-export function indexSoFar(
-  { plan, setup, recorder }: TopologyContext,
-  operations: Evidence['operations'] = [],
-): RunIndex {
-  const now = { kind: 'note', text: '', atUs: recorder.nowUs() } as const;
-  const topology = topologyNow(setup.topology, recorder.events);
-  return indexEvidence({ plan, topology, events: [...recorder.events, now], operations });
-}
-
-function runningLoad({ acknowledged, acknowledgedSince }: CountedLoad): RunningLoad | null {
-  return acknowledgedSince ? { keyCount: acknowledged.size, acknowledgedSince } : null;
 }

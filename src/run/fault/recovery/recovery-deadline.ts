@@ -1,15 +1,14 @@
 import { wantsFailure } from '../../../checker/expected-failure.ts';
 import { permanentCodes } from '../../../checker/structure/judgement.ts';
-import { hasMissedDeadline } from '../../../checker/structure/missed-deadline.ts';
 import { transferMs } from '../../../expectations/transfer.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import type { CheckViolation } from '../../../topology/state.ts';
 import type { TopologyContext } from '../../context.ts';
 import { lastGapEndUs, type SharedDeadline } from '../../setup/start/settle.ts';
 import { stallExtension } from '../../watch/stall-aware-wait.ts';
-import { indexSoFar } from './extend-observation.ts';
+import { askChecker } from '../judge/judge.ts';
 
-/** Each question to the checker replays the fault, on the event loop that also sends the load. */
+/** Each question to the checker replays the fault, which takes CPU from the servers. */
 const askEveryUs = 2_000_000;
 
 /**
@@ -41,7 +40,7 @@ export function recoveryDeadline(context: TopologyContext, withinMs: number): Sh
   };
   return {
     leftMs,
-    isMissed(violations) {
+    async isMissed(violations) {
       const nowUs = recorder.nowUs();
       wrongSinceUs = violations.some(isPermanent) ? (wrongSinceUs ?? nowUs) : null;
       isOtherwiseHealthy = violations.every(({ check }) =>
@@ -51,7 +50,7 @@ export function recoveryDeadline(context: TopologyContext, withinMs: number): Sh
       // A failure that the plan expects may be of another check, which needs longer to show.
       if (!isDue || violations.length === 0 || wantsFailure(plan)) return false;
       askedUs = nowUs;
-      return leftMs() <= 0 && hasMissedDeadline(indexSoFar(context));
+      return leftMs() <= 0 && askChecker(context, 'hasMissedDeadline');
     },
   };
 }

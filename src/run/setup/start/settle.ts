@@ -117,7 +117,7 @@ export async function awaitSteadyPods(context: TopologyContext, timeoutMs = 60_0
 export interface SharedDeadline {
   leftMs(): number;
   /** The wait calls this at every poll. */
-  isMissed(violations: readonly CheckViolation[]): boolean;
+  isMissed(violations: readonly CheckViolation[]): Promise<boolean>;
 }
 
 /** A server's view and its pod's state arrive apart, so they may disagree for a moment. */
@@ -159,7 +159,7 @@ export async function awaitHealthy(
   return await waitExcludingStalls(
     { recorder, clock, signal },
     { what, timeoutMs: timeoutMs + forMs + 1000, everyMs: 20 },
-    () => {
+    async () => {
       const { violations, healthySinceUs } = health;
       const nowUs = recorder.nowUs();
       let healthyForMs =
@@ -184,7 +184,7 @@ export async function awaitHealthy(
       // A set-up that became healthy before the deadline is watched for the whole window.
       const waitedMs = (nowUs - startUs) / 1000;
       const isLate = waitedMs >= timeoutMs && ownLeftMs() <= 0;
-      const isMissed = shared?.isMissed(violations);
+      const isMissed = await shared?.isMissed(violations);
       if (healthySinceUs === null && (isLate || isMissed || givesUp(violations))) {
         announce('is failing', violations);
         return { done: true, value: false };

@@ -46,6 +46,39 @@ test('a span includes its start and excludes its end', () => {
   expect(spansWithin([one, two], 1, 3)).toEqual([one]);
 });
 
+describe('a gap of 60 s between two lists', () => {
+  const start = [pod(500, 1), listed(1000, { 'uid-1': 1 })];
+  const list = (atMs: number, more: object = {}, turn = 1) =>
+    ({ ...listed(atMs, { 'uid-1': turn }), ...more }) as RunEvent;
+  const unchanged = (atMs: number, askedMs = atMs, turn = 1) =>
+    list(atMs, { unchangedUntilUs: askedMs * 1000 }, turn);
+
+  test('hides nothing only with the mark', () => {
+    expect(pods(61_000, ...start, list(61_000))).toEqual([[1000, 61_000]]);
+    expect(pods(61_000, ...start, unchanged(61_000))).toEqual([]);
+  });
+  test('stays if an event about a pod is missing, or the mark is on the list after it', () => {
+    expect(pods(61_000, ...start, pod(900, 3), unchanged(61_000, 61_000, 3))).toEqual([
+      [1000, 61_000],
+    ]);
+    expect(pods(62_000, ...start, list(61_000), unchanged(62_000))).toEqual([[1000, 61_000]]);
+  });
+  test('needs a list that was requested after it, because an answer may be read late', () => {
+    const late = unchanged(61_000, 1200);
+    expect(pods(62_000, ...start, late, list(61_200))).toEqual([[1200, 61_000]]);
+    expect(pods(62_000, ...start, late, unchanged(61_200))).toEqual([]);
+  });
+  test('begins after an injection only if a list was made just before for that purpose', () => {
+    const across = (more: object, injectMs: number) => {
+      const inject = { atUs: injectMs * 1000, kind: 'fault', stage: 'inject' } as RunEvent;
+      return pods(61_000, ...start, list(2000, more), inject, list(61_000));
+    };
+    expect(across({ beforeFault: true }, 2010)).toEqual([[2010.001, 61_000]]);
+    expect(across({ beforeFault: true }, 3010)).toEqual([[2000, 61_000]]);
+    expect(across({}, 2010)).toEqual([[2000, 61_000]]);
+  });
+});
+
 describe('a server', () => {
   test('is observed between polls up to 2.5 s apart', () => {
     expect(server(3500, view(1000, 1), looks(2000, 1), looks(3000, 1))).toEqual([]);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { buildHistory } from '../../../../src/checker/history.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import type { FaultPlan } from '../../../../src/model/fault-step.ts';
@@ -63,11 +64,14 @@ async function run(
     },
     recorder: {
       events,
+      nowUs: () => nowUs,
       record: (body: EventBody) => {
         if (body.kind === 'note') notes.push(body.text);
       },
     } as unknown as CampaignContext['recorder'],
     progress: { say: () => {}, status: () => {}, phase: () => {}, end: () => {} },
+    state: {},
+    history: buildHistory(0),
     signal: new AbortController().signal,
     topology: {
       failovers: deeds.forgetful ? 1 : 3,

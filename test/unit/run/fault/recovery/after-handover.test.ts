@@ -70,10 +70,15 @@ function afterDelete(given: Case) {
     clock,
     plan: { ...plan, faults: { ...plan.faults, crash: given.crash } },
     observer: { ask },
+    state: {},
     signal: new AbortController().signal,
     topology: { ...sentinelTopology, violations },
     progress: { status: () => {}, say: () => {} },
-    setup: { redisPorts: new Map(), sentinelPorts: new Map([['sentinel', 26379]]) },
+    setup: {
+      topology: 'sentinel',
+      redisPorts: new Map(),
+      sentinelPorts: new Map([['sentinel', 26379]]),
+    },
   } as unknown as TopologyContext;
   const timing = sentinelTopology.timing({ silenceMs: downAfterMs, known: true });
   const injected = { id: 'f1', timing, step: { awayMs: given.awayMs ?? null } } as InjectedFault;

@@ -1,9 +1,15 @@
 import { describe, expect, test } from 'vitest';
+import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { AskReply } from '../../../../../src/pod/observer/observer-protocol.ts';
+import type { TopologyContext } from '../../../../../src/run/context.ts';
 import {
   authProbeResult,
   plaintextProbeResult,
+  probeUnauthenticated,
 } from '../../../../../src/run/fault/recovery/auth-probe.ts';
+import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
+import { podState } from '../../../checker/script-cluster.ts';
+import { ipOf } from '../../../checker/script-plan.ts';
 
 const error = (name: string, message = name): AskReply => ({
   ok: false,
@@ -56,4 +62,24 @@ describe('a plain-text probe of a TLS server', () => {
     expect(plaintextProbeResult(error('ECONNREFUSED'), ok)).toBeNull();
     expect(plaintextProbeResult(null, ok)).toBeNull();
   });
+});
+
+test.each([
+  ['is heard on a stalled host', 1000, 8000, 1],
+  ['is not waited for on a calm host', 0, 8000, 0],
+  ['is not waited for beyond twice the time', 1000, 12_000, 0],
+])('a late answer %s', async (_, loopLagMs, answerMs, refusals) => {
+  let nowUs = 0;
+  const sleep = async () => {
+    nowUs += 1e6;
+    recorder.record({ kind: 'host', loopLagMs, steal: 0, cpuPressure: loopLagMs / 1000 });
+  };
+  const clock = { nowUs: () => nowUs, wallMs: () => 0, sleep };
+  const recorder = openRecorder(clock, 0, { write() {} } as unknown as NdjsonWriter);
+  recorder.record({ kind: 'pod', part: 'redis', pod: podState(1, ipOf(0)) });
+  const setup = { password: 'p', sentinelPassword: null, redisPorts: new Map([['redis', 6379]]) };
+  const observer = { ask: async () => error(nowUs < answerMs * 1000 ? 'timeout' : 'NOAUTH') };
+  const context = { clock, recorder, setup, observer } as unknown as TopologyContext;
+  await probeUnauthenticated(context, 'before', null);
+  expect(recorder.events.filter(({ kind }) => kind === 'refusal')).toHaveLength(refusals);
 });

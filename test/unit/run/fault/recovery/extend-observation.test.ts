@@ -1,14 +1,19 @@
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../../src/checker/evaluate.ts';
+import { historyOf } from '../../../../../src/checker/history.ts';
 import { worldAt } from '../../../../../src/checker/run-index.ts';
 import type { EventBody, RunEvent } from '../../../../../src/model/event.ts';
 import type { TopologyContext } from '../../../../../src/run/context.ts';
 import {
   awaitBaseline,
+  awaitWarmUp,
   extendObservation,
   extendWindow,
 } from '../../../../../src/run/fault/recovery/extend-observation.ts';
-import { tallyAcknowledged } from '../../../../../src/run/load/acknowledged-tally.ts';
+import {
+  acknowledgedSince,
+  tallyAcknowledged,
+} from '../../../../../src/run/load/acknowledged-tally.ts';
 import { topologyOf } from '../../../../../src/topology/catalogue.ts';
 import { check } from '../../../checker/judging.ts';
 import { type ScriptOptions, scriptRun } from '../../../checker/script.ts';
@@ -53,7 +58,11 @@ function replayFrom(startMs: number, options: ScriptOptions = {}) {
   /** A load of which this many requests a second are acknowledged. */
   const loadAt = (perSecond: number) => ({
     acknowledged: new Map([['hits', 0]]),
-    acknowledgedSince: (fromUs: number) => Math.floor(((nowUs() - fromUs) / 1e6) * perSecond),
+    get acknowledgedByStart() {
+      const buckets = Array.from({ length: nowMs / 100 }, (_, bucket) => bucket);
+      const upTo = (bucket: number) => Math.floor((bucket * perSecond) / 10);
+      return new Map(buckets.map((bucket) => [bucket, upTo(bucket + 1) - upTo(bucket)]));
+    },
   });
   const verdict = () => {
     const end: RunEvent = { atUs: nowUs(), kind: 'note', text: 'the end' };
@@ -201,9 +210,39 @@ describe('the first fault', () => {
   });
 });
 
+describe('the warm-up', () => {
+  /** The ms waited from 15 s on, when the requests before 15 s failed with this error. */
+  const waited = async (own: boolean, error: string | null) => {
+    const run = replayFrom(15_000, {
+      events: (events) => events.filter(({ kind }) => kind !== 'fault'),
+    });
+    const operations = Array.from({ length: 400 }, (_, index) => {
+      const startUs = 5e6 + index * 100_000;
+      const isFailed = error !== null && startUs < 15e6;
+      const outcome = isFailed ? ('rejected' as const) : ('ok' as const);
+      const times = { intendedUs: startUs, startUs, endUs: startUs + 1000 };
+      const answer = { outcome, error: isFailed ? error : null, value: isFailed ? null : index };
+      return { id: `a:${index}`, key: 'hits', node: null, ...times, ...answer };
+    });
+    const soFar = () =>
+      historyOf(operations.filter(({ endUs }) => endUs <= run.context.clock.nowUs()));
+    const setup = { ...run.context.setup, app: { own } };
+    await awaitWarmUp({ ...run.context, setup, history: { soFar } } as TopologyContext);
+    return run.waitedMs();
+  };
+
+  test.each([true, false])('lasts until the requests work (built-in app: %s)', async (own) => {
+    expect([await waited(own, null), await waited(own, 'timeout')]).toEqual([0, 4000]);
+  });
+
+  test("does not wait for Redis's refusal of the built-in app to end", async () => {
+    expect([await waited(true, 'OOM'), await waited(false, 'OOM')]).toEqual([0, 4000]);
+  });
+});
+
 test('the tally counts acknowledged requests, and none that started too early', () => {
   const tally = tallyAcknowledged();
   for (const startUs of [940_000, 1_000_000, 2_000_000]) tally.add({ outcome: 'ok', startUs });
   tally.add({ outcome: 'indeterminate', startUs: 2_000_000 });
-  expect([tally.since(0), tally.since(950_000), tally.since(3e6)]).toEqual([3, 2, 0]);
+  expect([0, 950_000, 3e6].map((us) => acknowledgedSince(tally.counts, us))).toEqual([3, 2, 0]);
 });

@@ -5,8 +5,8 @@ import {
 } from '../../../../../src/checker/structure/convergence.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { TopologyContext } from '../../../../../src/run/context.ts';
+import { indexSoFar } from '../../../../../src/run/fault/judge/questions.ts';
 import { awaitStable } from '../../../../../src/run/fault/recovery/after-handover.ts';
-import { indexSoFar } from '../../../../../src/run/fault/recovery/extend-observation.ts';
 import { awaitRecovery } from '../../../../../src/run/fault/rollout/await-rollout.ts';
 import type { InjectedFault } from '../../../../../src/run/injected-fault.ts';
 import type { Awaited } from '../../../../../src/run/watch/progress.ts';
@@ -59,6 +59,7 @@ async function recover(options: ScriptOptions, waitsFromS = 0) {
   const lines: string[] = [];
   const context = {
     ...{ plan, recorder, clock, topology: clusterTopology, setup: { topology: 'cluster' } },
+    state: {},
     signal: new AbortController().signal,
     progress: {
       status() {},
@@ -67,12 +68,14 @@ async function recover(options: ScriptOptions, waitsFromS = 0) {
         void lines.push(`${now()} to ${now(timeoutMs)}: ${what}`),
     },
   } as unknown as TopologyContext;
+  const soFar = () =>
+    indexSoFar({ plan, topology: 'cluster', events: recorder.events, operations: [], nowUs });
   play(releasedMs + waitsFromS * 1000 + 20);
-  const { timing, faults } = indexSoFar(context);
+  const { timing, faults } = soFar();
   const injected = { id: 'f1', fault: {}, timing } as InjectedFault;
   const wait = [context, injected, faults[0].expectation, 60_000] as const;
   const recovered = (await awaitRecovery(...wait)) && (await awaitStable(...wait));
-  const run = indexSoFar(context);
+  const run = soFar();
   const findings = convergenceFindings(run, run.faults[0], recoveryOf(run, run.faults[0]));
   const red = findings.filter(({ verdict }) => verdict !== 'pass').map(({ verdict }) => verdict);
   const observed = findings.map((one) => one.observed).join('\n');
