@@ -381,8 +381,6 @@ test('an address without a pod refuses every dial, and a Sentinel that dials it 
   const script = `echo 'sentinel monitor m ${gone} 6379 1' > /data/s.conf; exec redis-server /data/s.conf --sentinel`;
   await provider.apply([pod('dialler', { command: ['sh', '-c', script] })], signal);
   await statusOf('dialler', ({ phase }) => phase === 'Running');
-  const dials = `for i in $(seq 20); do timeout 20 bash -c 'cat < /dev/tcp/${gone}/6379' 2>&1 | tail -1; done`;
-  expect((await run('dialler', ['bash', '-c', dials])).match(/No route to host/g)).toHaveLength(20);
   const info = () => run('dialler', ['redis-cli', '-p', '26379', 'INFO']);
   const field = (text: string, name: string) =>
     Number(new RegExp(`^${name}:([\\d.]+)`, 'm').exec(text)?.[1]);
@@ -395,6 +393,8 @@ test('an address without a pod refuses every dial, and a Sentinel that dials it 
   });
   const cpuSeconds = field(text, 'used_cpu_sys') + field(text, 'used_cpu_user');
   expect(cpuSeconds / field(text, 'uptime_in_seconds')).toBeLessThan(0.05);
+  const dials = `for i in $(seq 20); do timeout 20 bash -c 'cat < /dev/tcp/${gone}/6379' 2>&1 | tail -1; done`;
+  expect((await run('dialler', ['bash', '-c', dials])).match(/No route to host/g)).toHaveLength(20);
 });
 
 test('two nodes on one machine do not meet', async () => {
