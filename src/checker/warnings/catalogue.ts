@@ -29,6 +29,7 @@ import { emptyMasterServices, unpromotableReplicas } from './failover.ts';
 import { generatorLosses } from './generators.ts';
 import { replacementBeforeSave } from './last-save.ts';
 import { restartedByLiveness } from './liveness-restarts.ts';
+import { lostElection } from './lost-election.ts';
 import { oldValueWarnings } from './old-values.ts';
 import { notSpread } from './placement.ts';
 import { projectionWarnings } from './projection.ts';
@@ -272,6 +273,7 @@ const entries = {
   },
   'restarted-by-liveness': restartedByLiveness,
   'sentinel-tilt-without-dns': tiltWithoutDns,
+  'sentinel-election-lost': lostElection,
   'liveness-probe-failing': {
     summary:
       "a server's liveness probe was still failing at the end of a fault, without a restart so far",

@@ -1,0 +1,23 @@
+import { formatMs, momentText } from '../../model/duration.ts';
+import { followElections, lostElectionText, retryText } from '../availability/lost-elections.ts';
+import { atSentinelSetting } from '../fixes/advice.ts';
+import type { WarningEntry } from './warning.ts';
+
+/** A repeat may pass, but production would have had the outage. Too few voters have their own cause. */
+export const lostElection: WarningEntry = {
+  summary: 'no Sentinel won an election that had enough voters, as after a split vote',
+  detect: ({ events, faults }) =>
+    events.flatMap(followElections()).flatMap((one) => {
+      const fault = faults.findLast(({ beginUs }) => beginUs <= one.beginUs);
+      if (!fault || !one.hadVoters) return [];
+      return {
+        message: `In fault ${fault.id}, ${lostElectionText(one)}. That delays a failover by ${formatMs(2 * one.failoverTimeoutMs)}, ${retryText(one)}`,
+        evidence: [`${one.candidates.join(', ')} stood from ${momentText(one.beginUs)} on`],
+      };
+    }),
+  fix: {
+    summary:
+      "An election can fail by chance. If that delay is too long, lower Sentinel's failover-timeout, but keep it above the time of a full sync",
+    at: atSentinelSetting('failover-timeout'),
+  },
+};
