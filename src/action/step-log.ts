@@ -32,7 +32,10 @@ export function openStepLog(stepMs: () => number): Progress {
       open = true;
       statusMs = elapsedMs();
     },
-    say,
+    say(text, tone) {
+      if (tone === 'heading') close();
+      say(text);
+    },
     waiting({ what, timeoutMs }) {
       const text = `waiting for ${what} (up to ${formatMs(timeoutMs)})`;
       const timer = setTimeout(() => say(text), logWaitAfterMs).unref();

@@ -16,9 +16,10 @@ export interface Progress {
   phase(label: string, name?: PhaseName): void;
   /**
    * Prints a line of its own. `bad` and `open` mark a check that is failing or at risk. The short
-   * progress leaves out a `detail`, which is routine or comes again with the result.
+   * progress leaves out a `detail`, which is routine or comes again with the result. A `heading`
+   * says how far the run is, and no log folds it away.
    */
-  say(text: string, tone?: 'good' | 'bad' | 'open' | 'detail'): void;
+  say(text: string, tone?: 'good' | 'bad' | 'open' | 'detail' | 'heading'): void;
   /** What the current phase is doing or last saw; replaces the previous status. */
   status(text: string): void;
   /** Shows the wait until the result is disposed. */

@@ -23,6 +23,16 @@ test('a group a phase, each closed before the next', () => {
   ]);
 });
 
+test('a heading stands outside the groups, which GitHub folds', () => {
+  using runner = openRunner();
+  const log = openStepLog(() => 0);
+  log.phase('inject');
+  log.say('routine');
+  log.say('fault 1 of 2', 'heading');
+  log.end();
+  expect(runner.log()).toMatch(/routine\n::endgroup::\n +0.0s fault 1 of 2\n$/);
+});
+
 test('a long wait says now and then what it sees; a short one does not', () => {
   using runner = openRunner();
   let nowMs = 0;
