@@ -54,6 +54,7 @@ import { throwIfInfrastructureFailed } from './setup/start/infrastructure-failur
 import { recordPlacement } from './setup/start/placement.ts';
 import { awaitOtherPods, awaitRedisPods } from './setup/start/ready.ts';
 import { awaitHealthy, awaitSettled, awaitSteadyPods } from './setup/start/settle.ts';
+import { announceFaults } from './watch/announce-faults.ts';
 import { dialAnnounced } from './watch/announced.ts';
 import { possibleTiltMs, recoveryTimeoutMs } from './watch/fault-timing.ts';
 import { endingOnUnpullableImage } from './watch/unpullable-images.ts';
@@ -195,6 +196,7 @@ async function injectFaults(
   const inject = (number: number) => failover(context, during, number, verify);
   const isHealthy = () =>
     awaitHealthy(context, currentExpectation(context, expectation), 0, healthyAgainMs);
+  using _announcing = announceFaults(context);
   await campaign(context, {
     failover: inject,
     contradiction,
