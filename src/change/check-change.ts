@@ -21,7 +21,7 @@ import {
 } from './context.ts';
 import type { ChangeResult } from './result.ts';
 import { differenceTexts } from './result-text.ts';
-import { blockAfter } from './steps/gate.ts';
+import { blockAfter, openingWithDecided } from './steps/gate.ts';
 import { gateLint, lintChange } from './steps/lint-change.ts';
 import { runSteps, type StepContext } from './steps/run-steps.ts';
 import { withSameNodes } from './steps/same-nodes.ts';
@@ -149,12 +149,18 @@ function gateGaps({ state, failOn }: ChangeContext): Block | null {
 
 /** What a check that does not block has shown. */
 function scopeOfPass(
-  { verdict, upgradeVerdict }: ChangeState,
+  state: ChangeState,
   isChanged: boolean,
   hasNewRoutes: boolean,
   hasRun: boolean,
 ): string {
-  if (verdict !== 'pass') return 'a run had too little evidence, which is tolerated';
+  const { verdict, upgradeVerdict, runs } = state;
+  if (verdict !== 'pass') {
+    const text = 'a run had too little evidence, which is tolerated';
+    // What one run decided says nothing about another.
+    const [open, other] = runs.filter(({ report }) => report.verdict !== 'pass');
+    return open && !other ? openingWithDecided(open, state, text) : text;
+  }
   if (!isChanged && !hasNewRoutes) return 'Redis is unchanged';
   if (!hasRun) return 'lint does not block this change, but only run --base tests it';
   if (!isChanged) return "Redis is unchanged, so only its clients' routes were tested";

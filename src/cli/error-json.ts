@@ -27,7 +27,7 @@ const fixes: Readonly<Record<ErrorJson['code'], string>> = {
   usage: '`redis-k8s-chaos help COMMAND` lists what there is; nothing was changed',
   interrupted: '`redis-k8s-chaos clean` removes what may be left',
   disk: 'free some space, or choose another folder with --report-dir',
-  timeout: 'the log says what it waited for; a busy machine needs a longer --node-timeout',
+  timeout: 'the log says what it waited for; a busy machine may need more CPU',
   infrastructure: '`redis-k8s-chaos doctor` says what this machine lacks',
   unexpected: 'this is a bug in redis-k8s-chaos: please report it with the log',
 };

@@ -34,7 +34,7 @@ const maxSuggestions = 5;
 /** The steps that `--verbose` names after "changed by". */
 const verdictSteps: Readonly<Record<(typeof verdictStepIds)[number], string>> = {
   'host-stall':
-    'A failure is inconclusive if a lack of CPU explains it. Run again with more CPU or a lower --rate.',
+    'A failure is inconclusive if a lack of CPU explains it. Run again with more CPU, or with the flags that the result names.',
   'missing-evidence': 'A result is inconclusive if it depends on something that was not observed.',
   claims: 'Unavailability is excused after a fault that --claims does not cover.',
   'earlier-damage': 'A failure is inconclusive if it follows from an excused one.',

@@ -1,5 +1,6 @@
 /** Runs the plan, patches what it finds, and runs again. */
 
+import { moreFaultsAdvice } from '../checker/flag-advice.ts';
 import { settingProposals } from '../lint/proposals.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
@@ -171,7 +172,7 @@ async function ruleOutChance(
   return once
     ? reviewWithObjection(
         'inconclusive',
-        `the failure of the run ${once.name} may have gone by chance: no change was made for its cause, and ${again.name} does not have it; raise --failovers`,
+        `the failure of the run ${once.name} may have gone by chance: no change was made for its cause, and ${again.name} does not have it; ${moreFaultsAdvice(original)}`,
       )
     : {
         notes: [

@@ -1,5 +1,6 @@
 import { unknownCause } from '../checker/causes/catalogue.ts';
 import { reasonsOf } from '../checker/compose.ts';
+import { busyHostAdvice } from '../checker/flag-advice.ts';
 import type { Report } from '../model/report.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import { subjectText } from '../model/verdict/subject.ts';
@@ -26,9 +27,9 @@ export function causesOf(report: Report): readonly Cause[] {
   const deciding = checks.filter(({ verdict, expectedRed }) => verdict !== 'pass' && !expectedRed);
   const failed = deciding.filter(({ verdict }) => verdict === 'fail');
   const shown = failed.length > 0 ? failed : deciding;
-  const causes = grouped(shown);
+  const causes = grouped(shown, report);
   const excused = checks.filter(({ verdict, expectedRed }) => verdict !== 'pass' && expectedRed);
-  const expected = grouped(excused).map(
+  const expected = grouped(excused, report).map(
     ({ text, checks }): Cause => ({
       text: `As expected: ${text}`,
       checks,
@@ -47,7 +48,8 @@ export function causesOf(report: Report): readonly Cause[] {
 }
 
 /** Findings have one cause if they have one text, or are equal but for their subjects. */
-function grouped(findings: readonly Finding[]): readonly Cause[] {
+function grouped(findings: readonly Finding[], { plan }: Report): readonly Cause[] {
+  const explanationOf = (finding: Finding): string => explanation(finding, plan);
   const byText = Map.groupBy(findings, explanationOf);
   const equal = Map.groupBy(byText, ([text, [first]]) => (first && equalityKey(first)) ?? text);
   return [...equal.values()].flatMap((groups) => {
@@ -83,10 +85,11 @@ function notes({ checks, faults }: Report): readonly Cause[] {
  * A busy machine leaves several checks inconclusive, each with its own text. For a reader that
  * is one cause.
  */
-const busy =
-  'The host was overloaded: its processes had to wait for CPU. Run again with more CPU, a longer --node-timeout or a lower --rate';
+function busyText(plan: Report['plan']): string {
+  return `The host was overloaded: its processes had to wait for CPU. Run again with ${busyHostAdvice(plan)}`;
+}
 
-function explanationOf(finding: Finding): string {
+function explanation(finding: Finding, plan: Report['plan']): string {
   if (finding.why === unknownCause) return `${finding.observed}. ${unknownCause}`;
-  return finding.why ?? (finding.starved ? busy : finding.observed);
+  return finding.why ?? (finding.starved ? busyText(plan) : finding.observed);
 }

@@ -11,6 +11,12 @@ export function decidedText(report: Report): string | null {
   return clauses.length === 0 ? null : clauses.join(' and ');
 }
 
+/** Opens `text`, which says that a run has no verdict, with what the run decided. */
+export function afterDecided(report: Report, text: string): string {
+  const decided = report.verdict === 'inconclusive' ? decidedText(report) : null;
+  return decided === null ? text : `${decided}, but ${text}`;
+}
+
 /** Whether the check ran, and passed every time. */
 function passed({ checks }: Report, check: CheckId): boolean {
   const found = checks.filter(({ id }) => id === check);

@@ -1,12 +1,15 @@
 /** The runs of `fix --base`: the base, a fresh install with the edits, and their rollout. */
 
 import { join, resolve } from 'node:path';
+import { moreFaultsAdvice } from '../../checker/flag-advice.ts';
 import { reviewRace } from '../../fix/race.ts';
 import { type RolloutReview, reviewFailedRollout } from '../../fix/rollout.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import { briefFile, hasBrief } from '../../report/brief.ts';
+import { afterDecided } from '../../report/decided.ts';
+import { withStalledHost } from '../../report/text/host-text.ts';
 import { isInterrupted } from '../../run/run.ts';
 import { baseRun } from '../../stored/failed-run.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
@@ -83,8 +86,7 @@ async function judgeByRuns(
   const refused = objected(found);
   if (refused) return refused;
   if (before.report.verdict === 'pass') {
-    const reason =
-      'the base passes this plan, so no run can show a cure; if it fails only at times, give more --failovers';
+    const reason = `the base passes this plan, so no run can show a cure; if it fails only at times, ${moreFaultsAdvice(given.plan)}`;
     return { answer: 'not-shown', verdict: 'inconclusive', reason };
   }
   if (before.report.verdict !== 'fail') return undecided('the run of the base', before);
@@ -105,7 +107,7 @@ async function judgeByRuns(
     return {
       answer: 'not-cured',
       verdict: 'fail',
-      reason: whichFailure(found.failures),
+      reason: withStalledHost(after.report, whichFailure(found.failures)),
       ...briefOf(after),
     };
   if (after.report.verdict !== 'pass') return undecided('the run with the edits', after);
@@ -248,7 +250,9 @@ function against({ verdict, reason }: Omit<Outcome, 'answer'>): Outcome {
 
 function undecided(run: string, trial: Trial): Outcome {
   const { verdict, reasons } = trial.report;
-  const reason = [`${run} has no verdict`, ...reasons.slice(0, 1)].join(': ');
+  const reason = [afterDecided(trial.report, `${run} has no verdict`), ...reasons.slice(0, 1)].join(
+    ': ',
+  );
   return { ...against({ verdict, reason }), ...briefOf(trial) };
 }
 

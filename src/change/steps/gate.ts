@@ -3,7 +3,9 @@
 import { describeError, UsageError } from '../../model/errors.ts';
 import { isFailure } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
+import { afterDecided } from '../../report/decided.ts';
 import { failsOnlyInCrash } from '../../report/text/crash-text.ts';
+import { withStalledHost } from '../../report/text/host-text.ts';
 import { isInterrupted } from '../../run/run.ts';
 import type { Block, ChangeContext } from '../context.ts';
 import type { ChangeRun, UnblockingAdvice } from '../result.ts';
@@ -48,6 +50,17 @@ function crashAdvice({ report }: ChangeRun): readonly UnblockingAdvice[] {
   return [{ text }];
 }
 
+/** A report that lacks its waived or old failures would seem to have decided more than the run did. */
+export function openingWithDecided(
+  { report }: ChangeRun,
+  { notes }: ChangeContext['state'],
+  text: string,
+): string {
+  return notes.some(({ isWaiver, isOldDefect }) => isWaiver || isOldDefect)
+    ? text
+    : afterDecided(report, text);
+}
+
 /**
  * Adds a run to the state.
  * @throws the run's failure, if that is bad input or an interruption
@@ -68,7 +81,13 @@ export function gateRun(run: ChangeRun, failure: unknown, context: ChangeContext
     return { reason, waysThrough: [{ text: 'Set provider.confine in the plan.' }] };
   }
   if (verdict !== 'pass' && isBlocking(verdict, context)) {
-    const block = blockAfter(verdict, `the test of ${subjects[run.stage]} ${outcomes[verdict]}`);
+    const outcome = `the test of ${subjects[run.stage]} ${outcomes[verdict]}`;
+    const block = blockAfter(
+      verdict,
+      verdict === 'inconclusive'
+        ? openingWithDecided(run, state, outcome)
+        : withStalledHost(run.report, outcome),
+    );
     return {
       ...block,
       waysThrough: [...budgetAdvice(run), ...block.waysThrough, ...crashAdvice(run)],

@@ -12,6 +12,7 @@ import {
 } from '../../expectations/app-consumers.ts';
 import { formatMs, type Span } from '../../model/duration.ts';
 import type { ConsumerSample } from '../../model/event/consumers.ts';
+import { stepOfFault } from '../../model/fault-step.ts';
 import type { CheckExemption } from '../../model/verdict/exemption.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { FinalState, Subject } from '../../model/verdict/subject.ts';
@@ -125,7 +126,8 @@ export function appConsumersFinding(
     return finding('inconclusive', `${gone[0].text}; ${mayHaveLeft(gone[0])}`, lines, absent);
   }
   if (absent[0]?.stage === 'held') {
-    const text = `${absent[0].text}; perhaps only the release let it resume, so run again without --away, or with a longer --green-within`;
+    const { awayMs } = stepOfFault(run.plan.faults, fault.id) ?? run.plan.faults;
+    const text = `${absent[0].text}; perhaps only the release let it resume, so run again ${awayMs === null ? '' : 'without --away, or '}with a longer --green-within`;
     return finding('inconclusive', text, lines, absent);
   }
   if (absent[0]) {

@@ -21,13 +21,14 @@ export function stalledMs({ stalls }: StallEvidence, fromUs: number, toUs: numbe
 /**
  * Explains that a stall makes a result inconclusive, and what to do about it, as the end of a
  * sentence. `period` is what it is a part of, where the sentence has not just named it.
+ * Flags depend on the plan, so `busyHostAdvice` names them.
  */
 export function stallText(ms: number, period = 'it'): string {
-  return `the generator or the host stalled for ${formatMs(ms)} of ${period}; give the machine more CPU, a longer --node-timeout or a lower --rate`;
+  return `the generator or the host stalled for ${formatMs(ms)} of ${period}; give the machine more CPU`;
 }
 
 /** If the host stalled for a fifth of a period, that explains what was slow in it. */
-const slowShare = 0.2;
+export const slowShare = 0.2;
 
 /**
  * Whether the host stalled for so much of a period that this may explain whatever was slow.

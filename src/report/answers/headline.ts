@@ -1,14 +1,16 @@
 import type { Report } from '../../model/report.ts';
 import { type CheckTraits, checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { decidedText } from '../decided.ts';
+import { afterDecided, decidedText } from '../decided.ts';
 import { failedFaultsSuffix } from '../text/crash-text.ts';
 import { doneText, zonesText } from '../text/fault-text.ts';
+import { withStalledHost } from '../text/host-text.ts';
 import { plural } from '../text/plural.ts';
+import { capitalised } from '../verdict-marks.ts';
 
 /**
  * The line beside the verdict. A failure says what broke: `redis-0 came back with its old address`.
- * Any other run says what was done, what stayed open, and what was decided all the same.
+ * An inconclusive run opens with what was decided all the same. A pass says what was done.
  */
 export function headline(report: Report): string {
   const { verdict, checks, outsideMasters } = report;
@@ -16,13 +18,14 @@ export function headline(report: Report): string {
     return `The set-up connected to ${outsideMasters.join(', ')}, outside the test cluster`;
   const deciding = checks.filter(({ expectedRed, asPlanned }) => !expectedRed && !asPlanned);
   const failed = deciding.filter((check) => check.verdict === 'fail');
-  if (verdict === 'fail' && failed.length > 0) return failureText(report, failed);
+  if (verdict === 'fail' && failed.length > 0)
+    return withStalledHost(report, failureText(report, failed));
   if (verdict === 'error') return errorText(report);
   const done = doneText(report);
   const open = deciding.filter((check) => check.verdict === 'inconclusive');
   if (verdict !== 'inconclusive') return done;
-  const decided = decidedText(report);
-  return `${done}; ${undecidedText(open)}${decided === null ? '' : `, but ${decided}`}`;
+  if (decidedText(report) === null) return `${done}; ${undecidedText(open)}`;
+  return `${capitalised(afterDecided(report, undecidedText(open, 'there is ')))}. ${done}`;
 }
 
 /** At most one thing that broke in the set-up, and one that its users noticed. */
@@ -87,10 +90,10 @@ function errorText({ reasons: [reason = ''] }: Report): string {
 /** With more inconclusive checks a headline only counts them. */
 const fewChecks = 2;
 
-function undecidedText(open: readonly Finding[]): string {
+function undecidedText(open: readonly Finding[], lead = ''): string {
   if (open.some(({ starved }) => starved)) return 'the host was too busy for a verdict';
   const ids = [...new Set(open.map(({ id }) => id))];
-  if (ids.length === 0) return 'too little evidence for a verdict';
+  if (ids.length === 0) return `${lead}too little evidence for a verdict`;
   const which = ids.length > fewChecks ? `${ids.length} checks` : ids.join(' and ');
-  return `too little evidence for ${which}`;
+  return `${lead}too little evidence for ${which}`;
 }

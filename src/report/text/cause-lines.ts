@@ -1,3 +1,4 @@
+import { busyHostAdvice } from '../../checker/flag-advice.ts';
 import type { Report } from '../../model/report.ts';
 import type { Diagnostic, Doubt, Finding } from '../../model/verdict/finding.ts';
 import type { Fix } from '../../model/verdict/fix.ts';
@@ -100,14 +101,13 @@ function shortFixLines({ summary, place, snippet }: Fix, maxSnippetLines: number
   ];
 }
 
-const remedies: Readonly<Record<Doubt, string>> = {
+const remedies = (forBusyHost: string): Readonly<Record<Doubt, string>> => ({
   // Unless the check is starved, a stall may only coincide with the reason that it gives.
-  stall:
-    'Act on the reason above, and run again. The run also fell behind, so more CPU or a lower --rate may help.',
+  stall: `Act on the reason above, and run again. The run also fell behind, so ${forBusyHost} may help.`,
   election: 'Run again: an election can fail by chance.',
   unobserved: 'Remove what kept the run from seeing this, and run again.',
   ambiguous: 'The evidence fits both a pass and a failure. Remove the reason above, and run again.',
-};
+});
 
 function remedyLines({ verdict, checks, plan }: Report): Line[] {
   if (verdict !== 'inconclusive') return [];
@@ -119,8 +119,8 @@ function remedyLines({ verdict, checks, plan }: Report): Line[] {
   const isBusy = open?.doubt === 'ambiguous' && undecided.some(({ starved }) => starved);
   const sentences = [
     isBusy || open?.starved
-      ? `Run again with more CPU or a lower --rate. This run had --rate ${plan.load.rate}.`
-      : remedies[open?.doubt ?? 'unobserved'],
+      ? `Run again with ${busyHostAdvice(plan)}.`
+      : remedies(busyHostAdvice(plan))[open?.doubt ?? 'unobserved'],
     ...(open && !isBusy ? [`To pass, ${open.id} needs proof of this: ${open.expected}.`] : []),
     'See docs/troubleshooting.md#the-run-is-inconclusive',
   ];

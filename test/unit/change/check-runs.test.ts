@@ -11,6 +11,7 @@ import { emptySource } from '../../../src/plan/plan-source.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 import { releasedFiles, shapeOf } from '../cli/released-fixture.ts';
+import { decidedButStalled, stalledHost } from '../report/busy-host.ts';
 import { calmContext, kindOf, runnerWith, writeEvents } from '../run/jobs/scripted-jobs.ts';
 
 /** Goal: the check blames only the change, whichever run ends first, and leaves one page with its answer. */
@@ -89,6 +90,25 @@ test("the base's run reads the base's folder in this process, and reports into t
     ['work', 'report/upgrade'],
     ['base', 'report/base'],
   ]);
+});
+
+test('the reason opens with what an inconclusive run decided, unless a failure was taken out', async () => {
+  const stalled = () => [decidedButStalled, decidedButStalled];
+  const open = await check({ 'fresh-install': stalled() });
+  expect(open.reason).toBe(
+    'no acknowledged write was lost, but the test of a fresh install is inconclusive',
+  );
+  const checks = [...decidedButStalled.checks, ...outcome(old).checks];
+  const excused = await check({
+    'fresh-install': [{ ...decidedButStalled, verdict: 'fail', checks }],
+    control: [outcome(old)],
+  });
+  expect(excused.reason).toBe('the test of a fresh install is inconclusive');
+});
+
+test('the reason of a failure names a stalled host', async () => {
+  const { reason } = await check({ upgrade: [{ ...outcome(unapplied), ...stalledHost(0.5) }] });
+  expect(reason).toMatch(/^the test of the upgrade from the base fails; the host stalled for 50 %/);
 });
 
 test('a cluster that cannot be deleted turns a pass into an error, and leaves a failure', async () => {

@@ -12,6 +12,7 @@ import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 import { client, tried } from '../checker/applications/tried-routes.ts';
 import { releasedFiles, shapeOf } from '../cli/released-fixture.ts';
+import { decidedButStalled, stalledHost } from '../report/busy-host.ts';
 import { calmContext, runnerWith } from '../run/jobs/scripted-jobs.ts';
 
 /**
@@ -300,6 +301,13 @@ describe('the answer', () => {
     ['not-shown', 'inconclusive', 'the base passes', [green]],
     ['not-shown', 'inconclusive', 'the base has no verdict', [undecided]],
     ['not-shown', 'inconclusive', 'the edits has no verdict', [red, undecided]],
+    [
+      'not-shown',
+      'inconclusive',
+      'no acknowledged write was lost, but the run with the edits',
+      [red, decidedButStalled, decidedButStalled],
+    ],
+    ['not-cured', 'fail', 'the host stalled for 99 %', [red, { ...red, ...stalledHost(0.99) }]],
     ['not-shown', 'inconclusive', 'did not inject', [red, milder, milder]],
     [
       'cured-on-install',

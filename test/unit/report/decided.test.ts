@@ -23,10 +23,10 @@ const counted = (change: Partial<Report['operations']>): Report => ({
 });
 const kept = 'no acknowledged write was lost or applied twice';
 
-test('an inconclusive run says what was decided all the same, and a pass does not', () => {
-  const text = `too little evidence for outage-within-budget, but Redis recovered and ${kept}`;
-  expect(summaryText(slow, 'out')).toContain(text);
-  expect(summaryMarkdown(slow)).toContain(`but Redis recovered and ${kept}`);
+test('an inconclusive run opens with what was decided all the same, and a pass does not', () => {
+  const text = `Redis recovered and ${kept}, but there is too little evidence for outage-within-budget. Master`;
+  expect(summaryText(slow, 'out')).toContain(`INCONCLUSIVE  ${text}`);
+  expect(summaryMarkdown(slow)).toContain(`Inconclusive: ${text}`);
   expect(headline(healthy)).not.toContain('but');
 });
 

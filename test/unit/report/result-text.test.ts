@@ -102,7 +102,7 @@ test('ambiguous evidence asks for more CPU only on a busy host', () => {
   const starved = findingOf({ verdict: 'inconclusive', doubt: 'stall', starved: true });
   const text = (...checks: (typeof open)[]) =>
     resultText(reportOf({ verdict: 'inconclusive', checks }), 'r');
-  expect(text(open, starved)).toMatch(/next: +Run again with more CPU.* had --rate \d+/);
+  expect(text(open, starved)).toMatch(/next: +Run again with more CPU/);
   expect(text(open)).not.toContain('CPU');
 });
 

@@ -44,7 +44,7 @@ function lossIn(window: LossWindow, { atUs, errorUs, wasStarted }: AcknowledgedJ
   // The last offset is older than the last writes, which a replica in sync nearly always has too.
   if (wasStarted && atUs - errorUs <= (window.replicatingUntilUs ?? -Infinity)) {
     const text =
-      'the offsets do not tell whether Redis lost the job or the worker that started it dropped it; run more faults with --failovers';
+      'the offsets do not tell whether Redis lost the job or the worker that started it dropped it; run more faults';
     return { ...unknown, doubt: 'ambiguous', text };
   }
   if (window.doubt && atUs >= window.doubt.fromUs) {

@@ -6,6 +6,7 @@ import { formatMs } from '../../../model/duration.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
 import { rescuedByRelease } from '../../availability/outage/rescued.ts';
 import { wasSignalled } from '../../availability/terminations.ts';
+import { moreFaultsAdvice } from '../../flag-advice.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { reconnectionsOf } from '../connections/reconnections.ts';
 import { redisOutageOf } from '../probes/redis-outage.ts';
@@ -69,7 +70,9 @@ export function unlessScheduledInOutage(
   );
   return hasWorkedSince
     ? exempt('redis-down', `it ${text}, and a later Job completed`)
-    : ambiguous(`${text}; let it retry, or raise --failovers so that the run sees the next Job`);
+    : ambiguous(
+        `${text}; let it retry, or ${moreFaultsAdvice(run.plan)} so that the run sees the next Job`,
+      );
 }
 
 /** Judges a workload that was unready until a silent master returned, which a lost node never does. */

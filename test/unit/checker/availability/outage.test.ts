@@ -276,7 +276,7 @@ describe('outage-within-budget', () => {
       expect(judged(run(generator(21, 0), generator(23, 3e5)))).toMatchObject({
         verdict: 'inconclusive',
         observed:
-          'longest: 14.0s of hits from 20.0 s on; the generator or the host stalled for 2.0s of it; give the machine more CPU, a longer --node-timeout or a lower --rate',
+          'longest: 14.0s of hits from 20.0 s on; the generator or the host stalled for 2.0s of it; give the machine more CPU',
         evidence: ['14.0s of hits from 20.0 s on', '14.0s at the LoadBalancer from 20.0 s on'],
       });
     });

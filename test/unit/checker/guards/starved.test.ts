@@ -31,7 +31,7 @@ const starve =
     );
 const starved = (options: ScriptOptions, fromS: number, toS: number) =>
   judge({ ...options, events: starve(fromS, toS) });
-const remedy = /give the machine more CPU, a longer --node-timeout or a lower --rate/;
+const remedy = /give the machine more CPU/;
 
 /** A peer that calls redis-4 failed for a while after all had been healthy for long. */
 const flagged = (fromMs: number, toMs: number): ScriptOptions => ({
