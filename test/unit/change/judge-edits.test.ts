@@ -305,7 +305,7 @@ describe('the answer', () => {
       'not-shown',
       'inconclusive',
       'no acknowledged write was lost, but the run with the edits',
-      [red, decidedButStalled, decidedButStalled],
+      [red, decidedButStalled],
     ],
     ['not-cured', 'fail', 'the host stalled for 99 %', [red, { ...red, ...stalledHost(0.99) }]],
     ['not-shown', 'inconclusive', 'did not inject', [red, milder, milder]],
