@@ -49,7 +49,7 @@ test.each([
   ['known-bad/masterauth-missing', 'had no link to its master before any fault'],
   ['known-bad/sentinel-slow-hook', 'A write outage of 13.2s exceeded the budget of 7.0s'],
   ['stored-runs/clients', 'ioredis 6.2.0 stayed away beyond the budget (and 1 more client)'],
-  ['stored-runs/starved-kind', 'deleted; the host was too busy for a verdict'],
+  ['stored-runs/starved-kind', /^No acknowledged write was lost.*, but the host was too busy/],
   ['stored-reports/error-image', /completed: pod .* image nosuch:1 cannot be pulled$/],
   ['known-bad/control-held', /^Master redis-cluster-0 deleted$/],
 ])('the headline of %s says %s', (name, words) => {
