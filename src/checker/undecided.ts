@@ -3,16 +3,19 @@ import { traitsOf } from '../fault/catalogue.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { FaultTarget } from '../model/fault.ts';
 import { firstAttemptOf, numberOf } from '../model/fault-step.ts';
+import { checkTraits } from '../model/verdict/checks.ts';
 import { type CheckId, type Finding, isFailure } from '../model/verdict/finding.ts';
 import { topologyOf } from '../topology/catalogue.ts';
 import { finalStates } from './applications/judge-applications.ts';
 import { isOk, triesOf } from './applications/probes/tries.ts';
 import { type FaultAccount, faultAccounts } from './availability/fault-account.ts';
+import { wantsFailure } from './expected-failure.ts';
 import { liveFindings } from './families.ts';
 import { indexEvidence } from './index-evidence.ts';
 import { phaseUs } from './phases.ts';
 import { responsibleFault } from './responsible-fault.ts';
 import { type Evidence, type IndexedFault, ofKind, type RunIndex } from './run-index.ts';
+import { formedFinding } from './structure/start/formed.ts';
 import { isRepeatable } from './verdict/repeats.ts';
 import { applyVerdictSteps } from './verdict/steps.ts';
 
@@ -26,13 +29,14 @@ export interface UndecidedFault {
 
 /**
  * The faults that are worth repeating, by the evidence of a run that is still under load. There are
- * none once a check has failed, because no repeat changes that verdict.
+ * none once a check has failed, or once no repeat can lead to a pass.
  */
 export function undecidedFaults(evidence: Evidence): readonly UndecidedFault[] {
   const { run, perFault, findings } = judgedSoFar(evidence);
   if (findings.some(isFailure)) return [];
   // What came before an irreversible fault was done to a set-up that no longer exists.
   const since = perFault.findLastIndex(({ fault }) => traitsOf(fault.name).irreversible) + 1;
+  if (cannotPass(run, perFault, findings, since)) return [];
   const series = Map.groupBy(perFault.slice(since), ({ fault }) => firstAttemptOf(fault.id));
   return [...series].flatMap(([id, attempts]) => {
     const open = attempts.flatMap((account) =>
@@ -48,6 +52,37 @@ export function undecidedFaults(evidence: Evidence): readonly UndecidedFault[] {
     if (number === null || open.length === 0) return [];
     const checks = [...new Set(open.map((finding) => finding.id))];
     return [{ number, targets: attempts[0]?.fault.targets ?? [], checks }];
+  });
+}
+
+/**
+ * Whether a finding stays undecided whatever follows. Only the start and the structure after a fault
+ * that another has followed are final: all else still lacks the evidence of the run's end.
+ * @param since the index of the first fault that may be repeated
+ */
+function cannotPass(
+  run: RunIndex,
+  perFault: readonly FaultAccount[],
+  findings: readonly Finding[],
+  since: number,
+): boolean {
+  // An expected failure may excuse the other findings.
+  if (wantsFailure(run.plan)) return false;
+  const formed = run.faults[0]?.begun ? formedFinding(run) : null;
+  if (formed && formed.verdict !== 'pass') return true;
+  return perFault.slice(0, -1).some((account, index) => {
+    const first = firstAttemptOf(account.fault.id);
+    const ended = perFault.slice(0, -1).filter(({ fault }) => firstAttemptOf(fault.id) === first);
+    const hasAttempts = index >= since && ended.length < (run.plan.faults.attempts ?? 1);
+    return findings.some(
+      (finding) =>
+        finding.faultId === account.fault.id &&
+        finding.verdict === 'inconclusive' &&
+        !finding.expectedRed &&
+        finding.decidedBy === undefined &&
+        (finding.id === 'fault-landed' || checkTraits[finding.id].breaks === 'structure') &&
+        !(hasAttempts && isRepeatable(run, account, finding)),
+    );
   });
 }
 
