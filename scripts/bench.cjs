@@ -5,6 +5,7 @@ const { ensureNodeModules, root, runOnNode24 } = require('./node24.cjs');
 
 /** Each benchmark's file in bench/. */
 const benchmarks = {
+  chart: 'chart.ts',
   check: 'check.ts',
   checker: 'checker.ts',
   clients: 'clients.ts',
