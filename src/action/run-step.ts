@@ -70,8 +70,10 @@ export function stepContext(signal: AbortSignal): CommandContext {
 /** Tells `post` of each run before it creates anything. The run before has cleaned up by then. */
 export function launchInStep(verifyFix: boolean): Launch {
   const announced: Launch = (plan, options) => {
-    saveRun({ runId: options.runId, journalDir: journalDir(options.stateDir), keep: plan.keep });
-    return launch(plan, options);
+    const announce = (runId: string): void =>
+      saveRun({ runId, journalDir: journalDir(options.stateDir), keep: plan.keep });
+    announce(options.runId);
+    return launch(plan, { ...options, onSecondRun: announce });
   };
   return verifyFix ? verifyingFix(announced) : announced;
 }

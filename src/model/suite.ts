@@ -171,7 +171,7 @@ export interface SuiteRow extends Pick<BatteryEntry, 'id' | 'fault' | 'hold'> {
   readonly notJudged?: readonly NotJudged[];
   /** What the row's run could not remove; left out when there is nothing. */
   readonly leftovers?: readonly string[];
-  /** Set if a stall made the row inconclusive in a parallel run, and it ran again alone. */
+  /** Set if a stall made the row inconclusive, and it ran again alone. */
   readonly ranAgain?: RanAgain;
 }
 
@@ -182,7 +182,7 @@ export interface RanAgain {
 
 /** @param name of the row or run, and of its report folder */
 export function ranAgainText(name: string, { decidedBy }: RanAgain): string {
-  const why = `${name} ran again alone, because a stall left it undecided beside others.`;
+  const why = `${name} ran again alone, because a stall left it undecided.`;
   return decidedBy === 'second-run'
     ? `${why} The first run is in ${name}/first-run.`
     : `${why} The first run still counts, because it may have seen more than a delay. The second is in ${name}/second-run.`;

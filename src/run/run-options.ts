@@ -29,13 +29,15 @@ export interface RunOptions {
    */
   readonly baseline?: string | null;
   /** Given when a patch is to be verified by a second run. */
-  readonly verifyPatch?: (patch: Patch, failed: Report) => Promise<Verification>;
+  readonly verifyPatch?: ((patch: Patch, failed: Report) => Promise<Verification>) | undefined;
   /** For an upgrade: another run's observations of a fresh install of the new set-up, for comparison. */
   readonly freshInstall?: FreshInstallEvent | undefined;
   /** For a fresh install of a pull request: the images that its base lacks. */
   readonly newImages?: NewImages | undefined;
   /** Has an assert-only run try the clients' routes, for a pull request's comparison. */
   readonly triesRoutes?: boolean | undefined;
+  /** Why this is the plan's second run. The first is in the report folder's `first-run`. */
+  readonly secondRun?: Report['environment']['secondRun'];
   /** Called right before the first fault is injected. */
   readonly onFirstFault?: ((installed: Installed) => void) | undefined;
   /** Gets the set-up as the run found it in the end. That holds secrets. */
@@ -80,4 +82,6 @@ export interface RunResult {
   readonly lastTime: Comparison | null;
   /** The error that ended the run early; null when it ran to its end or ended with a result. */
   readonly failure: unknown;
+  /** The install failed after a probe had passed early, so the report must not count. */
+  readonly needsRealDelays?: boolean;
 }

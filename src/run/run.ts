@@ -8,6 +8,7 @@ import { checkStart } from './check-plan.ts';
 import { hidingSecretsOf, openRecords } from './evidence/records.ts';
 import { recordSettingFindings } from './profile/lint-settings.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
+import { hasFailedInstall } from './setup/start/early-probes.ts';
 import { prepareRun } from './stages/1-prepare.ts';
 import { executeRun } from './stages/2-execute.ts';
 import { judgeRun } from './stages/3-judge.ts';
@@ -29,8 +30,14 @@ async function runStages(options: RunOptions): Promise<RunResult> {
   const plan = withSafeProbeNames(given.plan, hidingSecretsOf(given.plan, given.setup));
   const prepared = { ...given, plan };
   const warnings = await checkStart(prepared.plan, prepared.setup, options.signal);
-  const { clock, progress, baseline = null } = options;
-  const records = openRecords({ ...prepared, clock, progress, baseline });
+  const { clock, progress, baseline = null, secondRun } = options;
+  const records = openRecords({
+    ...prepared,
+    clock,
+    progress,
+    baseline,
+    kept: secondRun && ['first-run'],
+  });
   // A full disk ends the run like an interruption: holds are released and everything that was
   // started is ended.
   const signal = AbortSignal.any([options.signal, records.disk]);
@@ -50,7 +57,13 @@ async function runStages(options: RunOptions): Promise<RunResult> {
   const environment = execution.provider?.environment() ?? null;
   const judgement = judgeRun(execution, records);
   const leftovers = await cleanUpRun(execution, judgement, records, options.signal);
-  return reportRun(options, { ...execution, environment, judgement, leftovers }, records, signal);
+  const ended = { ...execution, environment, judgement, leftovers };
+  const needsRealDelays =
+    environment?.hasProbedEarly === true &&
+    hasFailedInstall(records.recorder.events, judgement.now().findings);
+  if (!needsRealDelays) return reportRun(options, ended, records, signal);
+  const withoutPatch = { ...options, patchLint: undefined, verifyPatch: undefined };
+  return { ...(await reportRun(withoutPatch, ended, records, signal)), needsRealDelays };
 }
 
 /** Whether the user asked us to stop. */

@@ -33,7 +33,14 @@ export function verifyingFix(launch: Launch): Launch {
       const read = new Map(given && manifests ? [[manifests, { ...given, remarks }]] : []);
       const { report, failure } = await launch(
         { ...plan, setup: { ...setup, manifests }, reportDir: join(plan.reportDir, reportDir) },
-        { ...options, runId: newRunId(), baseline: null, onFirstFault: undefined, read },
+        {
+          ...options,
+          runId: newRunId(),
+          baseline: null,
+          onFirstFault: undefined,
+          secondRun: undefined,
+          read,
+        },
       );
       const verdict = failure instanceof InterruptedError ? 'error' : report.verdict;
       const first = { name: 'the first run', report: failed };

@@ -184,6 +184,9 @@ const environment = object('What it ran on', {
       'The images that could not be had, and ran as their public originals',
     ),
   ),
+  secondRun: optional(
+    oneOf(['stall', 'early-probes'], 'Why the plan ran a second time; absent in a first run'),
+  ),
   loweredRequests: optional(text('Which resource requests were lowered to fit on kind')),
   redisService: optional(
     object('The Service through which the built-in app reached Redis; left out without that app', {

@@ -51,6 +51,8 @@ interface RecordsOptions {
   readonly progress: Progress;
   /** A report folder, or a folder of several, to compare this run with; null for the previous run. */
   readonly baseline: string | null;
+  /** The entries of the report folder that stay. */
+  readonly kept?: readonly string[] | undefined;
 }
 
 /** Opens the files of a run in the plan's report folder, which this empties. */
@@ -60,7 +62,7 @@ export function openRecords({ plan, setup, clock, ...options }: RecordsOptions):
   const disk = new AbortController();
   const onWriteFailure = (error: WriteError) => disk.abort(error);
   const earlier = earlierReports(plan.reportDir, options.baseline);
-  const folder = openReportFolder(plan.reportDir, onWriteFailure);
+  const folder = openReportFolder(plan.reportDir, onWriteFailure, options.kept);
   folder.write(historyFile(plan), emptyNdjson(historyFile(plan))); // a run that ends before its load has an empty one
   const zeroUs = clock.nowUs();
   options.progress.begin?.();

@@ -9,7 +9,10 @@ import { shareProvider } from './shared-provider.ts';
 
 /** What a job needs to make one run. It can be sent to another process. */
 export interface Order
-  extends Pick<RunOptions, 'freshInstall' | 'invocation' | 'newImages' | 'triesRoutes'> {
+  extends Pick<
+    RunOptions,
+    'freshInstall' | 'invocation' | 'newImages' | 'secondRun' | 'triesRoutes'
+  > {
   readonly plan: Plan;
   /** Whether a failed run writes fix.patch. */
   readonly writesPatch: boolean;
@@ -68,6 +71,7 @@ export function openLocalJob(
         runId: newRunId(),
         stateDir,
         keepsV8Flags,
+        leavesStalls: true,
         openProvider: shared.open,
         patchLint: writesPatch ? patchLint : undefined,
         lintSettings: order.triesRoutes ? undefined : lintSettings,

@@ -55,6 +55,7 @@ export async function reportRun(
   const input = {
     plan: hideChartSecrets(plan, records.redact),
     runId: options.runId,
+    secondRun: options.secondRun,
     setup,
     folder,
     recorder,

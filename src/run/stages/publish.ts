@@ -43,6 +43,7 @@ import { providerOf } from './provider-of.ts';
 interface PublishInput extends BriefInput {
   readonly plan: Plan;
   readonly runId: string;
+  readonly secondRun?: Environment['secondRun'];
   readonly folder: ReportFolder;
   readonly recorder: Recorder;
   readonly judgement: Pick<Judgement, 'now' | 'evidence'>;
@@ -190,6 +191,7 @@ function environmentOf(input: PublishInput, { faults }: Evaluation): Environment
     ...(claimStandIns?.length && { claimStandIns }),
     ...(environment?.replacedImages && { replacedImages: environment.replacedImages }),
     ...(environment?.loweredRequests && { loweredRequests: environment.loweredRequests }),
+    ...(input.secondRun && { secondRun: input.secondRun }),
     ...(setup.redisService && { redisService: setup.redisService }),
     host: {
       platform: process.platform,

@@ -60,7 +60,7 @@ async function installed(plan: Plan, options: Options): Promise<Setup | null> {
   try {
     await launch(
       { ...(await installOnly(plan)), reportDir: join(folder, 'report') },
-      { ...options, onEnd },
+      { ...options, onEnd, leavesStalls: true },
     );
     return seen;
   } finally {

@@ -68,7 +68,7 @@ export function steeredRuns(jobs: number, surroundings = calmContext) {
     (order, watchers) =>
       new Promise((end) => {
         const { reportDir } = order.plan;
-        rmSync(reportDir, { recursive: true, force: true });
+        if (!order.secondRun) rmSync(reportDir, { recursive: true, force: true });
         mkdirSync(reportDir, { recursive: true });
         for (const name of ['junit.xml', 'events.ndjson']) writeFileSync(join(reportDir, name), '');
         running.set(basename(reportDir), { order, watchers, end });

@@ -1,6 +1,7 @@
 import { recordEvent } from '../store/kube-events.ts';
 import type { Container, Pod, Probe } from '../store/pod-objects.ts';
 import type { ObjectStore } from '../store/store.ts';
+import { type EarlyProbes, startEarly } from './early-probes.ts';
 import type { AttemptOutcome } from './probe-attempt.ts';
 import { startProbe } from './probe-worker.ts';
 
@@ -10,6 +11,7 @@ interface ContainerProbesOptions {
   readonly container: Container;
   /** When the container started, by `performance.now()`. */
   readonly containerStartMs: number;
+  readonly early?: EarlyProbes | undefined;
   readonly attempt: (
     probe: Probe,
     timeoutMs: number,
@@ -34,6 +36,7 @@ export function startProbes(options: ContainerProbesOptions): ContainerProbes {
   const stops: { readiness: boolean; stop: () => void }[] = [];
   let ended = false;
   let leaving = false;
+  const early = startEarly(options);
 
   const run = (
     name: 'Startup' | 'Liveness' | 'Readiness',
@@ -46,9 +49,15 @@ export function startProbes(options: ContainerProbesOptions): ContainerProbes {
       probe,
       containerStartMs: options.containerStartMs,
       eager: name !== 'Liveness',
-      attempt: (timeoutMs, signal) => options.attempt(probe, timeoutMs, signal),
-      onFailure: (message) =>
-        recordEvent(store, pod, 'Warning', 'Unhealthy', `${name} probe failed: ${message}`),
+      attempt: async (timeoutMs, signal) => {
+        const outcome = await options.attempt(probe, timeoutMs, signal);
+        if (readiness && outcome.ok) early.end();
+        return outcome;
+      },
+      onFailure: (message) => {
+        if (name !== 'Liveness') early.revoke();
+        recordEvent(store, pod, 'Warning', 'Unhealthy', `${name} probe failed: ${message}`);
+      },
       onResult: (ok, message) => {
         if (!ok && !readiness) {
           recordEvent(
@@ -69,8 +78,13 @@ export function startProbes(options: ContainerProbesOptions): ContainerProbes {
     options.onStarted();
     const { livenessProbe, readinessProbe } = container;
     if (livenessProbe) run('Liveness', livenessProbe, (ok) => !ok && options.onDead(livenessProbe));
-    if (readinessProbe) run('Readiness', readinessProbe, options.onReady);
-    else options.onReady(true);
+    if (readinessProbe) {
+      early.tryReadiness();
+      run('Readiness', readinessProbe, options.onReady);
+    } else {
+      early.end();
+      options.onReady(true);
+    }
   };
 
   const { startupProbe } = container;
@@ -89,10 +103,12 @@ export function startProbes(options: ContainerProbesOptions): ContainerProbes {
   return {
     stop: () => {
       ended = true;
+      early.end();
       for (const { stop } of stops) stop();
     },
     terminating: () => {
       leaving = true;
+      early.end();
       for (const { readiness, stop } of stops) if (!readiness) stop();
     },
   };

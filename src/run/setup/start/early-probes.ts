@@ -1,0 +1,45 @@
+/** The run's side of the shortcut that tries startup and readiness probes within their delay. */
+import type { RunEvent } from '../../../model/event.ts';
+import type { Plan } from '../../../model/plan.ts';
+import type { Finding } from '../../../model/verdict/finding.ts';
+import type { RunContext } from '../../context.ts';
+import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
+
+/** For the first attempt after a delay, ms. */
+const attemptMs = 120_000;
+
+/** False where the install is the subject, or the plan gives it a deadline. */
+export function mayProbeEarly({ faults, assert }: Plan): boolean {
+  return !faults.assertOnly && assert.greenWithinMs == null;
+}
+
+/**
+ * Ends the shortcut, and waits until the real timers have tried each probe that passed early. Only
+ * then does a ready pod have its liveness probe running, as the later waits assume.
+ * @returns whether a pod had to be awaited
+ */
+export async function endEarlyProbes(context: RunContext): Promise<boolean> {
+  const { provider, signal } = context;
+  const unconfirmed = async () => (await provider.endEarlyProbes?.(signal)) ?? [];
+  const first = await unconfirmed();
+  if (first.length === 0) return false;
+  const timeoutMs = Math.max(0, ...first.map(({ leftMs }) => leftMs)) + attemptMs;
+  const wait = { what: "the end of the probes' initial delays", timeoutMs, everyMs: 200 };
+  await waitExcludingStalls(context, wait, async () => {
+    const [next] = await unconfirmed();
+    return next ? { done: false, seen: next.pod } : { done: true, value: undefined };
+  });
+  return true;
+}
+
+/** Whether the run gave up on the set-up before any fault, even if a stall or the plan excuses that. */
+export function hasFailedInstall(
+  events: readonly RunEvent[],
+  findings: readonly Finding[],
+): boolean {
+  return (
+    !events.some(({ kind }) => kind === 'fault' || kind === 'outside-master') &&
+    (events.some(({ kind }) => kind === 'broken') ||
+      findings.some(({ id, verdict }) => id === 'topology-formed' && verdict === 'fail'))
+  );
+}
