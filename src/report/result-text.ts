@@ -39,6 +39,13 @@ import { shortWarningLines } from './text/warning-text.ts';
 
 const planFile = 'plan.yaml';
 
+const secondRunNotes = {
+  stall:
+    'This is a second run, because stalls left the first undecided; the report folder has both',
+  'early-probes':
+    "This is a second run, with the probes' real delays, because the install failed with early probes; the report folder has both",
+};
+
 /** The files of a report folder that the terminal names, the most readable first. */
 export function reportFiles({ plan, verdict }: Report): readonly string[] {
   const brief = hasBrief({ verdict }) ? [briefFile] : [];
@@ -150,6 +157,7 @@ export function caveats(report: Report): readonly string[] {
   const versions = standInsOf(environment).join('; ');
   const advice = verdict === 'fail' ? '; confirm the failure with --provider kind' : '';
   return [
+    ...(environment.secondRun ? [secondRunNotes[environment.secondRun]] : []),
     ...chartDefaults(report).lines,
     ...(versions === '' ? [] : [`${versions}${advice}`]),
     ...(hasChosenPath(report) ? loadPathLines(report) : []),
