@@ -40,7 +40,7 @@ import { shortWarningLines } from './text/warning-text.ts';
 const planFile = 'plan.yaml';
 
 const secondRunNotes = {
-  stall:
+  'host-stall':
     'This is a second run, because stalls left the first undecided; the report folder has both',
   'early-probes':
     "This is a second run, with the probes' real delays, because the install failed with early probes; the report folder has both",

@@ -8,7 +8,7 @@ import { chooseProvider, obstacleOf, refuseObstacle } from '../source/target/cho
 import { whereOf } from '../source/target/where.ts';
 import { type FailedRun, inputsOf, saveFailedRun } from '../stored/failed-run.ts';
 import { usingReportFolder } from '../stored/folder-claim.ts';
-import { needsSecondRun, replaceByRun, settleByRun, withAttemptsLeft } from './jobs/run-again.ts';
+import { needsSecondRun, replaceByRun, settleByRun, withAttemptsLeft } from './jobs/second-run.ts';
 import { runPlan } from './run.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
 import { refuseMissingDisks } from './setup/disks.ts';
@@ -63,7 +63,9 @@ export function launch(plan: Plan, options: LaunchOptions): Promise<LaunchResult
     if (options.leavesStalls || signal.aborted || !needsSecondRun(first)) return first;
     progress.say('only stalls left the run without a verdict: deploying again, once');
     const next = withAttemptsLeft(plan, first.report);
-    const { ranAgain, ...result } = await settleByRun(reportDir, first, () => again(next, 'stall'));
+    const { ranAgain, ...result } = await settleByRun(reportDir, first, () =>
+      again(next, 'host-stall'),
+    );
     if (ranAgain?.decidedBy === 'second-run') return result;
     progress.say('the second run ended without a verdict, so the first one counts');
     return { ...result, failure: signal.aborted ? signal.reason : null };

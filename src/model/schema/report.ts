@@ -185,7 +185,7 @@ const environment = object('What it ran on', {
     ),
   ),
   secondRun: optional(
-    oneOf(['stall', 'early-probes'], 'Why the plan ran a second time; absent in a first run'),
+    oneOf(['host-stall', 'early-probes'], 'Why the plan ran a second time; absent in a first run'),
   ),
   loweredRequests: optional(text('Which resource requests were lowered to fit on kind')),
   redisService: optional(

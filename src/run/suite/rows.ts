@@ -12,8 +12,9 @@ import { emptyRow, type RowResult, rowOf, unfinishedRow } from '../../report/sui
 import { rowResult } from '../../report/suite/suite-table.ts';
 import { plural } from '../../report/text/plural.ts';
 import { takesCore } from '../jobs/capacity.ts';
-import { needsSecondRun, runAgainAlone } from '../jobs/run-again.ts';
+import { runAgainAlone } from '../jobs/run-again.ts';
 import type { Runner, RunTask, Task, TaskResult } from '../jobs/runner.ts';
+import { needsSecondRun } from '../jobs/second-run.ts';
 import type { Progress } from '../watch/progress.ts';
 import { estimateMs, overBudget, type PlannedRow, reasonToStop, type Timed } from './choice.ts';
 

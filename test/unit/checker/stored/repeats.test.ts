@@ -78,6 +78,38 @@ describe('which faults a run repeats', () => {
     expect(undecidedFaults(asserting(beforeDrain(run), { outageBudgetMs: 3000 }))).toEqual([]);
   });
 
+  /** The pods were not listed for 7 s shortly before the first fault. */
+  const withUnlistedStart = (evidence: Evidence): Evidence => {
+    const beginUs = evidence.events.find(({ kind }) => kind === 'fault')?.atUs ?? 0;
+    const isDropped = ({ kind, atUs }: RunEvent) =>
+      kind === 'listed' && atUs > beginUs - 9e6 && atUs < beginUs - 2e6;
+    return { ...evidence, events: evidence.events.filter((event) => !isDropped(event)) };
+  };
+
+  test('none if the start is undecided, unless an expected failure may excuse that', () => {
+    const unlisted = withUnlistedStart(stalled);
+    expect(undecidedFaults(unlisted)).toEqual([]);
+    expect(undecidedFaults(asserting(unlisted, { mustFail: ['data-kept'] }))).toHaveLength(1);
+  });
+
+  test('none if an earlier fault is not known to have landed, which the last may yet be', () => {
+    const renamed: Evidence = {
+      ...beforeDrain(run),
+      events: JSON.parse(JSON.stringify(beforeDrain(run).events).replaceAll('"f1.2"', '"f2"')),
+    };
+    const unlanded = (id: string) =>
+      undecidedFaults({
+        ...renamed,
+        events: renamed.events.filter(
+          (event) =>
+            event.kind !== 'repeat' &&
+            !(event.kind === 'fault' && event.faultId === id && event.stage === 'landed'),
+        ),
+      });
+    expect(unlanded('f2')).toContainEqual(expect.objectContaining({ number: 1 }));
+    expect(unlanded('f1')).toEqual([]);
+  });
+
   test('none whose set-up has not come back', () => {
     const release = run.events.find(
       (event) => event.kind === 'fault' && event.stage === 'released',

@@ -194,9 +194,22 @@ describe('a row that ends beside another', () => {
   });
 });
 
-test('a row that stalled alone does not run again', async () => {
+test('a row that stalled alone runs again once, with the attempts that are left', async () => {
   const suite = suiteOf(['busy-script', 'stall'], 2);
   await suite.end('busy-script', stalled());
+  await suite.end('stall');
+  await suite.names();
+  expect(suite.of('busy-script').order).toMatchObject({
+    secondRun: 'host-stall',
+    plan: { faults: { attempts: 2 } },
+  });
+  await suite.end('busy-script', stalled());
+  expect(await suite.outcomes()).toEqual(['stall pass', 'busy-script inconclusive']);
+});
+
+test('a row that stalled alone does not run again if no pass could replace it', async () => {
+  const suite = suiteOf(['busy-script', 'stall'], 2);
+  await suite.end('busy-script', stalled({ id: 'counter-continuity' }));
   await suite.end('stall');
   expect(await suite.outcomes()).toEqual(['stall pass', 'busy-script inconclusive']);
 });
