@@ -32,7 +32,7 @@ test('a set-up that relies on a delay is installed again with the real delays, a
       .replace('    port 6379\n', '$&    include /data/used.conf\n'),
   );
   const args = ['run', '--provider', 'embedded', '--manifests', path, '--rate', '60'];
-  const { exitCode, stdout, stderr } = await runForVerdict(workspace, [...args, '--fault', 'none']);
+  const { exitCode, stdout, stderr } = await runForVerdict(workspace, [...args, '--fault', 'noop']);
   expect(exitCode, stderr + stdout).toBe(0);
 
   const shortcut = expect.stringContaining('before their initialDelaySeconds');
