@@ -1,13 +1,7 @@
-/** Runs again, with the machine to itself, what a stall left undecided beside other runs. */
-import { renameSync, rmSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { isUndecidedByStall, laterRunSettles } from '../../checker/verdict/second-run.ts';
+/** Makes a task's second run, with the machine to itself. */
 import type { RanAgain } from '../../model/suite.ts';
 import type { Runner, Task, TaskResult } from './runner.ts';
-
-export function needsSecondRun({ report, failure, wasBesideOthers }: TaskResult): boolean {
-  return wasBesideOthers && failure === null && isUndecidedByStall(report);
-}
+import { settleByRun, withAttemptsLeft } from './second-run.ts';
 
 export interface Repeated extends TaskResult {
   /** Left out when there was no second run, or it ended without a result. */
@@ -21,40 +15,14 @@ export function runAgainAlone(
   first: TaskResult,
   announce: () => boolean,
 ): Promise<Repeated> {
+  const plan = first.wasBesideOthers ? task.plan : withAttemptsLeft(task.plan, first.report);
   return runner.inTurn(
     () => true,
     async (run) => {
       if (!announce()) return first;
-      return settleByRun(task.plan.reportDir, first, () => run(task));
+      return settleByRun(plan.reportDir, first, () =>
+        run({ ...task, plan, secondRun: 'host-stall' }),
+      );
     },
   );
-}
-
-/** The run that decides keeps the report folder, and the other one moves into it. */
-async function settleByRun(
-  folder: string,
-  first: TaskResult,
-  runAgain: () => Promise<TaskResult>,
-): Promise<Repeated> {
-  const aside = `${resolve(folder)}.first-run`;
-  renameSync(folder, aside);
-  const second = await runAgain().catch(() => null);
-  if (second === null || second.failure !== null) {
-    rmSync(folder, { recursive: true, force: true });
-    renameSync(aside, folder);
-    return first;
-  }
-  if (laterRunSettles(first.report, second.report)) {
-    moveInto(folder, aside, 'first-run');
-    return { ...second, ranAgain: { decidedBy: 'second-run' } };
-  }
-  moveInto(aside, folder, 'second-run');
-  renameSync(aside, folder);
-  return { ...first, ranAgain: { decidedBy: 'first-run' } };
-}
-
-function moveInto(kept: string, other: string, name: RanAgain['decidedBy']): void {
-  // A CI server would count its checks too.
-  rmSync(join(other, 'junit.xml'), { force: true });
-  renameSync(other, join(kept, name));
 }
