@@ -12,6 +12,9 @@ export const release130 = '5193963e';
 /** 1.4.0, which the benchmark of the tests compares with. */
 export const release140 = 'c087de49';
 
+/** 1.6.0, which the benchmark of starved runs compares with. */
+export const release160 = 'f47e1052';
+
 export interface Release extends Disposable {
   /** Its command, to be run with `node`. */
   readonly cli: string;

@@ -92,11 +92,13 @@ data:
     newest() { { views; last_view; } | sort -rn | head -n 1; }
     named() { newest | cut -d ' ' -f 2; }
     has_data() { [ -e /data/appendonlydir ] || [ -s /data/dump.rdb ]; }
-    peer_answers() {
+    # peers_are_absent PORT: every other pod refuses the connection or has no name. Silence, a missing route or a
+    # failed look-up proves nothing: that pod may be a slow master. A deleted pod's name soon leaves the DNS.
+    peers_are_absent() {
       for i in $(ordinals); do
-        [ "$i" = "$ordinal" ] || [ "$(cli -h "$(peer "$i")" ping)" != PONG ] || return 0
+        [ "$i" = "$ordinal" ] || timeout 2 redis-cli -h "$(peer "$i")" -p "$1" ping 2>&1 |
+          grep -qE 'Connection refused|Name or service not known|No address associated|Name does not resolve' || return 1
       done
-      return 1
     }
     has_successor() {
       for i in $(ordinals); do cli -h "$(peer "$i")" info replication; done | grep -qE '^(role:master|slave_priority:[1-9])'
@@ -133,7 +135,7 @@ data:
         [ $((tries % 20)) = 0 ] && say 'named master, but a replica can take over: waiting for the failover'
       elif [ -n "$master" ]; then
         # I am named and have no data: as the master I would empty the replicas. They fail over first.
-        if [ $tries -ge 120 ] && ! peer_answers; then say 'named master, nobody else is there: master'; master=; break; fi
+        if [ $tries -ge 120 ] && peers_are_absent 6379; then say 'named master, nobody else is there: master'; master=; break; fi
         [ $((tries % 20)) = 0 ] && say 'named master, but without data: waiting for the failover'
         # My disk is lost, so an old copy is the best that is left.
         [ $tries -lt 60 ] || has_successor || for i in $(ordinals); do allow_promotion "$(peer "$i")"; done
@@ -142,8 +144,10 @@ data:
         [ $((tries % 20)) = 0 ] && say 'data, and nobody who says whose is the newest: waiting for a Sentinel'
       elif [ "$ordinal" != 0 ]; then
         if [ "$(role_of "$(peer 0)")" = master ]; then master=$(peer 0); say "$master is the first master"; break; fi
-      elif [ $tries -ge 3 ] && ! peer_answers; then
-        say 'no Sentinel and no other server answers: the first master'; break
+      elif [ $tries -ge 3 ] && peers_are_absent 6379 && peers_are_absent 26379; then
+        say 'no Sentinel and no other server is there: the first master'; break
+      elif [ $((tries % 20)) = 19 ]; then
+        say 'another pod may run a server or a Sentinel: waiting for its answer'
       fi
       tries=$((tries + 1))
       [ -z "$master" ] || [ $((tries % 4)) != 0 ] || urge_failover

@@ -10,6 +10,7 @@ import { blockingAt } from './select/blocking-policy.ts';
 import { hasWord, podTexts } from './select/pod-texts.ts';
 import { supportingWorkloads } from './select/supporting-workloads.ts';
 import { likelyNumber } from './server/likely.ts';
+import { mayRepair } from './server/repairs.ts';
 import type { Server } from './server/server.ts';
 import { serverFacts } from './server-facts.ts';
 import type { Setup } from './setup.ts';
@@ -18,11 +19,16 @@ type Declared = Pick<Setup, 'objects' | 'selector'>;
 
 export function declaredFacts(setup: Declared): DeclaredFacts {
   const hasJob = setup.objects.some(({ kind }) => kind === 'Job');
-  const jobs = hasJob ? formingJobs(serversUnderTest(setup), setup.objects) : [];
+  const servers = serversUnderTest(setup);
+  const jobs = hasJob ? formingJobs(servers, setup.objects) : [];
   return {
     workloads: setup.objects
       .filter(isWorkload)
       .map((one) => ({ name: one.metadata.name, has: featuresOf(one) })),
+    mayRepair:
+      servers.length === 0 ||
+      servers.some((server) => mayRepair(server, servers)) ||
+      setup.objects.some(({ kind }) => kind === 'CronJob'),
     ...blockedLinks(setup),
     ...proxyFacts(setup),
     ...(jobs.length > 0 && { formingJobs: jobs.map(({ metadata }) => metadata.name) }),

@@ -17,9 +17,10 @@ const knownBad = (name: string, ...flags: readonly string[]) => [
 /** What never gets whole need not be waited for: a standstill puts the deadline off, here to a minute and more. */
 const soon = ['--green-within', '10s'];
 const shipped = ['--node-timeout', '2s'];
+const sentinelAuth = ['--auth', 'secret:redis-sentinel-auth/password'];
 const natural = ['--hold', 'none'];
 
-/** Three that are healthy, and three that are broken in different ways: an address, the data, a link. */
+/** Four healthy ones, and four with a lasting defect: an address, the data, a link, a stale Sentinel. */
 export const starvedSetUps: readonly StarvedSetUp[] = [
   { name: 'shipped', kind: 'healthy', flags: shipped },
   { name: 'shipped, natural delete', kind: 'healthy', flags: [...shipped, ...natural] },
@@ -27,6 +28,11 @@ export const starvedSetUps: readonly StarvedSetUp[] = [
     name: 'healthy-password',
     kind: 'healthy',
     flags: knownBad('healthy-password', '--auth', 'secret:redis-cluster-auth/password'),
+  },
+  {
+    name: 'shipped sentinel',
+    kind: 'healthy',
+    flags: ['--topology', 'sentinel', '--failovers', '1'],
   },
   { name: 'no-rewrite', kind: 'broken', flags: knownBad('no-rewrite', ...soon) },
   { name: 'no-persistence', kind: 'broken', flags: knownBad('no-persistence', ...natural) },
@@ -38,6 +44,15 @@ export const starvedSetUps: readonly StarvedSetUp[] = [
       ...soon,
       ...['--auth', 'secret:redis-cluster-auth/password'],
     ),
+  },
+  {
+    name: 'sentinel-ghosts',
+    kind: 'broken',
+    // With the default deadline: the stale entry appears only once the new Sentinel runs.
+    flags: [
+      ...['--manifests', join(knownBadFolder, 'sentinel-ghosts.yaml')],
+      ...['--fault', 'master-delete', '--failovers', '1', ...sentinelAuth],
+    ],
   },
 ];
 

@@ -17,7 +17,7 @@ import {
   ofKind,
   type RunIndex,
 } from '../run-index.ts';
-import { failedElections } from './elections.ts';
+import { electionsLostByChance } from './elections.ts';
 import { restartedAtUs } from './restarted.ts';
 import { isHandedOver, isHandoverOf, isMissed, type Moments } from './timeline.ts';
 import { toleratedFinding } from './tolerated.ts';
@@ -201,8 +201,7 @@ function blockedMs(run: RunIndex, fault: IndexedFault, fromUs: number): number {
 
 function doubtOfShort(run: RunIndex, fault: IndexedFault, period: Span): Doubt {
   if (!run.timingKnown) return 'unobserved';
-  // Nothing was promoted, so no victim accounts for an election that was won.
-  const failed = failedElections(run, { ...fault, targets: [] }, period.toUs);
+  const failed = electionsLostByChance(run, fault, period.toUs, 0);
   return failed > 0 ? 'election' : doubtOfMissing(run, period);
 }
 

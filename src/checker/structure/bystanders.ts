@@ -15,7 +15,7 @@ import {
   type RunIndex,
 } from '../run-index.ts';
 import { stabilityWindowMs } from './convergence.ts';
-import { type Incident, restartOf, wasKilledAt } from './restart.ts';
+import { type Incident, killAt, restartOf } from './restart.ts';
 
 /**
  * A kubelet's usual liveness probe ends a container after this time without an answer (every 10 s,
@@ -25,7 +25,7 @@ const livenessKillUs = 30_000_000;
 
 /**
  * Adds collateral failures to `topology-converged`: a server that the fault did not target crashed,
- * even if it recovered. Three cases are inconclusive: a kill (a probe timeout) during a host stall;
+ * even if it recovered. Three cases are inconclusive: a liveness probe's kill during a host stall;
  * a removed pod, which the servers did not cause; and a restart after which the server was not
  * observed. A sidecar's restart is only a note.
  */
@@ -57,10 +57,11 @@ export function withBystanders(
     );
     return withUntestedProbes(run, fault, withRisks(finding, risks));
   }
-  const explained = ({ kind, atUs }: Incident) =>
+  const explained = ({ kind, atUs, isUnprobed }: Incident) =>
     kind === 'gone' ||
     kind === 'unseen' ||
     (kind === 'killed' &&
+      !isUnprobed &&
       [fault.beginUs, atUs - livenessKillUs].some((fromUs) =>
         stalledDuring(processStalls(run), fromUs, atUs),
       ));
@@ -253,11 +254,7 @@ function recoveredVictimIncidents(
       const fromUs = targeted.has(uid) ? stableAtUs : healthyFromUs;
       if (event.atUs <= fromUs || before === server.runId) continue;
       const text = `the server of ${pod}, ${returned}, was restarted (its run_id changed)`;
-      add(uid, {
-        atUs: event.atUs,
-        kind: wasKilledAt(run, uid, event.atUs) ? 'killed' : 'crash',
-        text,
-      });
+      add(uid, { atUs: event.atUs, kind: 'crash', text, ...killAt(run, uid, event.atUs) });
     }
   }
   return [...found.values()];

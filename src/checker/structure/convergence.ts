@@ -13,6 +13,7 @@ import { judgeUntilGivenUp } from './given-up.ts';
 import type { Deadlines, Judgement } from './judgement.ts';
 import { withLastingErrors } from './lasting-errors.ts';
 import { operatorRollout, rolloutProgress, withResumedRollout } from './rollout.ts';
+import { repairersOf } from './stall-rules.ts';
 import { withCoverage } from './structure.ts';
 import { runsOf, type ViolationSpan, violationSpans } from './violation-spans.ts';
 
@@ -153,6 +154,7 @@ export function deadlinesOf(run: RunIndex, fault: IndexedFault, baseUs: number):
     neededUs: stabilityWindowMs(run, fault) * 1000,
     relapseUs: run.timing.silenceMs * 1000,
     stalls: run.stalls,
+    repairers: repairersOf(run, fault.after),
     withinMs,
     ...(step && { secondStepUs: step.atUs }),
   };

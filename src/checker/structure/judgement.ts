@@ -2,6 +2,7 @@ import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import type { CheckViolation } from '../../topology/state.ts';
 import { violationText } from '../../topology/violation-text/violation-text.ts';
 import { type StallEvidence, stallText } from '../guards/host-stalls.ts';
+import type { Repairers } from './stall-rules.ts';
 import { type ViolationSpan, violationsOfCheck } from './violation-spans.ts';
 
 export type Judgement = Pick<
@@ -28,10 +29,12 @@ export interface Deadlines {
   /** Does not count towards a relapse. The deadline already allows for it. */
   readonly stalls: StallEvidence['stalls'];
   /**
-   * The deadline without any allowance for stalls. What a pod says about itself does not
-   * become right by waiting, so it is a failure if it is still wrong then and to the end.
+   * The deadline without any allowance for stalls. A violation that more time cannot cure is a
+   * failure if it is there then and to the end.
    */
   readonly contentUs: number;
+  /** What may yet end a violation; left out when that is unknown. */
+  readonly repairers?: Repairers;
   /** The run considered the set-up recovered and ran to its end, so it was not cut short. */
   readonly isWatchedOut?: boolean;
   /** The deadline's length as the finding states it, ms. */
@@ -39,12 +42,6 @@ export interface Deadlines {
   /** When an upgrade's second step began, from which its recovery is timed. */
   readonly secondStepUs?: number;
 }
-
-/** Violations that waiting does not fix: a pod's own address or node id. */
-export const permanentCodes: ReadonlySet<CheckViolation['code']> = new Set([
-  'own-address',
-  'node-id',
-]);
 
 /**
  * A failure when the check was violated in these periods; inconclusive when it was merely

@@ -1,5 +1,7 @@
-import type { ContainerState, PodState } from '../../model/kube/pod.ts';
+import type { PodFeature } from '../../model/event/places.ts';
+import { type ContainerState, type PodState, workloadOf } from '../../model/kube/pod.ts';
 import { quantity } from '../../model/text/quantity.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
 
 /** Two restarts are a crash loop; a single crash at the start is not. */
 const loopRestarts = 2;
@@ -51,6 +53,25 @@ export function onlyStopped(pods: readonly PodState[]): boolean {
       containers.filter(({ ready, restarts }) => !ready && restarts > 0),
     );
   return ended.length > 0 && ended.every(({ lastExit }) => wasStopped(lastExit));
+}
+
+/** Whether a pod may have a probe or hook. It has none only if its manifest is on record. */
+export function mayHave(
+  { events }: Pick<RunIndex, 'events'>,
+  pod: PodState,
+  feature: PodFeature,
+): boolean {
+  const manifests = ofKind(events, 'places')
+    .flatMap(({ declared }) => declared?.workloads ?? [])
+    .filter(({ name }) => name === workloadOf(pod));
+  return manifests.length === 0 || manifests.some(({ has }) => has.includes(feature));
+}
+
+/** Whether all crashes of these pods may be the work of a probe that timed out. */
+export function onlyProbeKills(run: Pick<RunIndex, 'events'>, pods: readonly PodState[]): boolean {
+  const mayBeKilled = (pod: PodState) =>
+    mayHave(run, pod, 'livenessProbe') || mayHave(run, pod, 'startupProbe');
+  return onlyStopped(pods) && pods.every((pod) => crashed(pod) === null || mayBeKilled(pod));
 }
 
 function exitText(container: ContainerState): string {

@@ -1,5 +1,6 @@
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { CheckId } from '../../model/verdict/finding.ts';
+import type { CheckViolation } from '../../topology/state.ts';
 import { stalledDuring, stalledMs } from '../guards/host-stalls.ts';
 import {
   type Deadlines,
@@ -9,9 +10,9 @@ import {
   inconclusiveFor,
   type Judgement,
   judgeViolations,
-  permanentCodes,
 } from './judgement.ts';
 import { allowingRediscovery } from './rediscovery.ts';
+import { stallEffectOn } from './stall-rules.ts';
 import type { ViolationSpan } from './violation-spans.ts';
 
 /** After a stable period, violations up to this total may be skew between the pods' views, µs. */
@@ -88,16 +89,23 @@ function judgeRelapse(
   const unexplainedUs = (selected: readonly ViolationSpan[]) =>
     selected.reduce(
       (sum, span) =>
-        sum + (starved && mayBeSlow(span, id) ? 0 : notExplainedByStallsUs(span, id, deadlines)),
+        sum +
+        (starved && mayBeSlow(span, id, deadlines)
+          ? 0
+          : notExplainedByStallsUs(span, id, deadlines)),
       0,
     );
   const endUs = rest.at(-1)?.toUs ?? fromUs;
   const recoveredUs = unhealthy.at(-1)?.toUs ?? fromUs;
+  // A server that is gone or gives no answer is a fact, whereas a missing poll is none.
+  const isUnobserved = unhealthy.every(({ violations }) =>
+    violations.every((one) => one.code === 'unobserved' || !endsHealth(one, id)),
+  );
   const again =
     recoveredUs < endUs
       ? `healthy again for the last ${formatMs((endUs - recoveredUs) / 1000)}`
-      : 'not healthy at the end';
-  const text = `healthy after ${healthyAfter}, then unhealthy for ${formatMs(lengthUs(unhealthy) / 1000)} from ${momentText(unhealthy[0]?.fromUs ?? 0)} on, ${again}`;
+      : `not ${isUnobserved ? 'observed' : 'healthy'} at the end`;
+  const text = `healthy after ${healthyAfter}, then ${isUnobserved ? 'not observed' : 'unhealthy'} for ${formatMs(lengthUs(unhealthy) / 1000)} from ${momentText(unhealthy[0]?.fromUs ?? 0)} on, ${again}`;
   if (unexplainedUs(violated) >= relapseUs) return judgeViolations(id, violated, text);
   const tail = rest.slice(rest.findLastIndex((span) => staysHealthy(span, id)) + 1);
   if (unexplainedUs(tail) >= relapseUs) return judgeViolations(id, tail, text);
@@ -154,33 +162,23 @@ function unreadyToTheEnd(
  * Whether a severe host stall may explain all violations: false failure detection, TILT, and the
  * recovery from them. It never explains a split brain.
  */
-function mayBeSlow(span: ViolationSpan, id: CheckId): boolean {
+function mayBeSlow(span: ViolationSpan, id: CheckId, deadlines: Deadlines): boolean {
   return (
-    !hasWrongIdentity(span, id) && definiteViolations(span, id).every((one) => !one.contradiction)
+    stallMayCause(span, id, deadlines) &&
+    definiteViolations(span, id).every((one) => !one.contradiction)
   );
 }
 
-/**
- * Whether a server is wrong about itself, or a peer has the wrong address that it still announces.
- * Such a peer is up to date, so more CPU would not correct it.
- */
-function hasWrongIdentity(span: ViolationSpan, id: CheckId): boolean {
-  const announced = span.violations.flatMap(({ violation }) =>
-    violation.kind === 'own-address' ? violation.own : [],
-  );
-  return definiteViolations(span, id).some(
-    ({ code, violation }) =>
-      permanentCodes.has(code) ||
-      (violation.kind === 'peer-address' && announced.includes(violation.address)),
+function stallMayCause(span: ViolationSpan, id: CheckId, { repairers }: Deadlines): boolean {
+  return definiteViolations(span, id).every(
+    (one) => stallEffectOn(one, span.violations, repairers).mayCause,
   );
 }
 
-/**
- * The part of a span that no host stall explains, µs. A stall never explains a wrong address or id.
- */
+/** The part of a span that no host stall explains, µs. */
 function notExplainedByStallsUs(span: ViolationSpan, id: CheckId, deadlines: Deadlines): number {
   const { fromUs, toUs } = span;
-  if (hasWrongIdentity(span, id)) return toUs - fromUs;
+  if (!stallMayCause(span, id, deadlines)) return toUs - fromUs;
   return toUs - fromUs - stalledMs(deadlines, fromUs, toUs) * 1000;
 }
 
@@ -189,8 +187,9 @@ function notExplainedByStallsUs(span: ViolationSpan, id: CheckId, deadlines: Dea
  * because a kubelet probe timed out, which happens first on a busy host.
  */
 function staysHealthy(span: ViolationSpan, id: CheckId): boolean {
-  return span.violations.every(
-    (violation) =>
-      violation.code === 'not-ready' || (violation.check !== id && !hidesState(violation)),
-  );
+  return !span.violations.some((violation) => endsHealth(violation, id));
+}
+
+function endsHealth(violation: CheckViolation, id: CheckId): boolean {
+  return violation.code !== 'not-ready' && (violation.check === id || hidesState(violation));
 }

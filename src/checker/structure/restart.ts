@@ -1,12 +1,14 @@
 import type { Span } from '../../model/duration.ts';
 import { type PodState, restartedContainer } from '../../model/kube/pod.ts';
 import { type EventOf, ofKind, type RunIndex } from '../run-index.ts';
-import { wasStopped } from './pod-trouble.ts';
+import { mayHave, wasStopped } from './pod-trouble.ts';
 
 /** Something that happened to a server that the fault did not target, or that had recovered. */
 export interface Incident {
   readonly atUs: number;
   readonly text: string;
+  /** For `killed`: the pod has no liveness probe, so no timeout asked for the stop. */
+  readonly isUnprobed?: boolean;
   /** The pod of a restart beside the server. */
   readonly subject?: string;
   /**
@@ -39,7 +41,13 @@ export function restartOf(
     return { atUs, kind: 'unseen', text: `${text}; it is unknown whether its server kept running` };
   }
   if (isStillRunning) return { atUs, text, kind: 'beside', subject: pod.name };
-  return { atUs, text, kind: wasStopped(exit) ? 'killed' : 'crash' };
+  return { atUs, text, ...(wasStopped(exit) ? killOf(run, pod) : { kind: 'crash' }) };
+}
+
+type Kill = Pick<Incident, 'kind' | 'isUnprobed'>;
+
+function killOf(run: RunIndex, pod: PodState): Kill {
+  return { kind: 'killed', isUnprobed: !mayHave(run, pod, 'livenessProbe') };
 }
 
 /**
@@ -62,13 +70,12 @@ function keptRunning({ events }: RunIndex, span: Span, uid: string, atUs: number
   return last?.view.server?.runId === runId ? null : false;
 }
 
-/** Whether the kubelet says, then or right afterwards, that a container was ended from outside. */
-export function wasKilledAt({ events }: RunIndex, uid: string, atUs: number): boolean {
-  const podEvents = ofKind(events, 'pod').filter(({ pod }) => pod.uid === uid);
-  const [next] = podEvents.flatMap((event, index) =>
-    event.atUs >= atUs - 5_000_000
-      ? (restartedContainer(podEvents[index - 1]?.pod, event.pod) ?? [])
-      : [],
-  );
-  return next !== undefined && wasStopped(next.lastExit);
+/** The kill that the kubelet reports then or right afterwards; null when it reports none. */
+export function killAt(run: RunIndex, uid: string, atUs: number): Kill | null {
+  const podEvents = ofKind(run.events, 'pod').filter(({ pod }) => pod.uid === uid);
+  for (const [index, { pod, atUs: seenUs }] of podEvents.entries()) {
+    const next = seenUs >= atUs - 5_000_000 && restartedContainer(podEvents[index - 1]?.pod, pod);
+    if (next) return wasStopped(next.lastExit) ? killOf(run, pod) : null;
+  }
+  return null;
 }

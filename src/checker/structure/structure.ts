@@ -12,9 +12,9 @@ import {
   inconclusiveFor,
   type Judgement,
   judgeViolations,
-  permanentCodes,
 } from './judgement.ts';
 import { judgeAfterStable } from './relapse.ts';
+import { stallEffectOn } from './stall-rules.ts';
 import { runsOf, type ViolationSpan, violationsOfCheck } from './violation-spans.ts';
 
 /** A second master, a stale Sentinel entry or a stale Service must not outlast the recovery. */
@@ -159,15 +159,14 @@ function judge(id: CheckId, spans: readonly ViolationSpan[], deadlines: Deadline
 function wrongForGood(
   id: CheckId,
   spans: readonly ViolationSpan[],
-  { baseUs, contentUs, neededUs }: Deadlines,
+  { baseUs, contentUs, neededUs, repairers }: Deadlines,
 ): readonly ViolationSpan[] {
   const endUs = spans.at(-1)?.toUs ?? 0;
   const sinceUs = Math.max(contentUs - neededUs, endUs - Math.max(contentUs - baseUs, neededUs));
   const finalSpans = spans.filter(({ toUs }) => toUs > sinceUs);
-  // A Sentinel never drops a duplicate entry by itself either.
   const isPermanent = (span: ViolationSpan) =>
     definiteViolations(span, id).some(
-      ({ code, violation: { kind } }) => permanentCodes.has(code) || kind === 'listed-twice',
+      (one) => !stallEffectOn(one, span.violations, repairers).delaysCure,
     );
   // A poll that is missed after the deadline, for less than a window, cannot hide a recovery.
   const isMissedPoll = (span: ViolationSpan) =>

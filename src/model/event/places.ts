@@ -70,6 +70,11 @@ export interface DeclaredFacts {
   readonly blockedJobs?: readonly BlockedLink[];
   /** The names of the Jobs that form the set-up. Old versions did not record it. */
   readonly formingJobs?: readonly string[];
+  /**
+   * Whether a sidecar, hook, probe, CronJob or background script may change a running server. Old
+   * versions did not record it.
+   */
+  readonly mayRepair?: boolean;
   /** A proxy for the servers, in pods of its own. Old versions did not record it. */
   readonly proxy?: {
     readonly service: string;

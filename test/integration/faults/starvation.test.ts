@@ -8,7 +8,7 @@ import { acceptable, startBusyLoops, starvedSetUps } from '../../support/starvat
 
 /**
  * Goal: on a machine with far too little CPU a healthy set-up never fails and a broken one never passes.
- * Method: six runs on embedded at the same time, beside eight busy loops; nobody else has the machine
+ * Method: eight runs on embedded at the same time, beside eight busy loops; nobody else has the machine
  * meanwhile. What each run says of its own stalls is its evidence, so `check` must agree.
  */
 let slot: RunSlot;

@@ -9,6 +9,7 @@ import { stalledMs } from '../../guards/host-stalls.ts';
 import { isNumbered } from '../../guards/whole-events.ts';
 import { phaseUs } from '../../phases.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
+import { hopelessElections } from '../candidacies.ts';
 import { electionsText } from '../elections.ts';
 import { budgetScope, wholeBudget, withoutHold } from './allowance.ts';
 import { budgetOf } from './budget.ts';
@@ -211,6 +212,7 @@ function overBudget(outage: LoadOutages, overrun: Overrun<WriteGap & Outage>): F
       ...finding(outage, 'inconclusive', `${longest}, but ${election}`, lines),
       doubt: 'election',
     };
+  const hopeless = hopelessElections(run, fault, moments.promotedUs ?? fault.endUs);
   const symptom = outageSymptomOf(outage);
   // The run prolongs the hold while a client waits for the victim, so no budget would accept that.
   const hasEnded =
@@ -219,7 +221,7 @@ function overBudget(outage: LoadOutages, overrun: Overrun<WriteGap & Outage>): F
       ({ key, toUs }) => toUs < Math.min(run.load?.toUs ?? 0, loadedUntilUs(run, key)),
     );
   return {
-    ...finding(outage, 'fail', `longest: ${longest}`, lines),
+    ...finding(outage, 'fail', `longest: ${longest}`, [...hopeless, ...lines]),
     headline: `A write outage of ${formatMs(lengthMs(worst))}${partsText(outage, worst)} exceeded the budget of ${formatMs(budgetMs)}`,
     ...(symptom ? { symptoms: [symptom] } : {}),
     ...(hasEnded && { neededBudgetMs: Math.ceil(countedMs(outage, worst)) }),

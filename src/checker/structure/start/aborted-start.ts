@@ -6,7 +6,7 @@ import type { Finding } from '../../../model/verdict/finding.ts';
 import { livePods } from '../../../topology/state.ts';
 import { failingBaseline } from '../../guards/failing-baseline.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
-import { onlyStopped } from '../pod-trouble.ts';
+import { onlyProbeKills } from '../pod-trouble.ts';
 import {
   crashes,
   crashSymptoms,
@@ -89,7 +89,7 @@ function timedOut(start: StartPeriod): Finding | null {
   const broken = startFailures(run, untilUs);
   if (broken.length === 0) return null;
   const crashed = crashes(world);
-  const stopped = onlyStopped(livePods(world));
+  const stopped = onlyProbeKills(run, livePods(world));
   const isDeadline = broken.every(({ kind }) => kind === 'deadline');
   const late = isDeadline ? crashed.length === 0 || stopped : stopped;
   const texts = broken.map(({ text }) => text);

@@ -10,7 +10,7 @@ import { noCoverage } from '../../guards/coverage.ts';
 import { stalledDuring } from '../../guards/host-stalls.ts';
 import { loadWithoutFault } from '../../guards/load.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
-import { onlyStopped } from '../pod-trouble.ts';
+import { onlyProbeKills } from '../pod-trouble.ts';
 import { abortedStart } from './aborted-start.ts';
 import { earlyFailoverNote } from './early-failover.ts';
 import { crashes, crashSymptoms, logLines, symptomsOf } from './start-evidence.ts';
@@ -53,7 +53,7 @@ function crashing(start: StartPeriod): Finding | null {
   const { run, world, unlisted } = start;
   const texts = unlisted.length > 0 ? [] : crashes(world);
   if (texts.length === 0) return null;
-  const stopped = onlyStopped(livePods(world));
+  const stopped = onlyProbeKills(run, livePods(world));
   const lines = logLines(run);
   return failure(
     start,

@@ -1,9 +1,14 @@
 import { wantsFailure } from '../../../checker/expected-failure.ts';
-import { permanentCodes } from '../../../checker/structure/judgement.ts';
 import { hasMissedDeadline } from '../../../checker/structure/missed-deadline.ts';
+import {
+  hasOutsideHelp,
+  isWrongIdentity,
+  repairersOf,
+  stallEffectOn,
+} from '../../../checker/structure/stall-rules.ts';
 import { transferMs } from '../../../expectations/transfer.ts';
 import type { RunEvent } from '../../../model/event.ts';
-import type { CheckViolation } from '../../../topology/state.ts';
+import { livePods } from '../../../topology/state.ts';
 import type { TopologyContext } from '../../context.ts';
 import { lastGapEndUs, type SharedDeadline } from '../../setup/start/settle.ts';
 import { stallExtension } from '../../watch/stall-aware-wait.ts';
@@ -20,14 +25,15 @@ export function recoveryDeadline(context: TopologyContext, withinMs: number): Sh
   const { plan, recorder } = context;
   const startUs = recorder.events.reduce((us, event) => Math.max(us, restartsAtUs(event)), 0);
   const stalledMs = stallExtension(context, withinMs, startUs);
-  /** Since when a server has been wrong about itself. */
+  const repairers = repairersOf({ plan, events: [...recorder.events] }, recorder.world);
+  /** Since when there has been a violation that more time cannot cure. */
   let wrongSinceUs: number | null = null;
   let isOtherwiseHealthy = false;
   let askedUs = Number.NEGATIVE_INFINITY;
 
-  // More CPU would not correct the address or id of a server that runs and answers every poll.
+  // More CPU would not cure it in servers that run and answer every poll.
   const stallsCountToUs = (nowUs: number): number =>
-    wrongSinceUs !== null && isOtherwiseHealthy && !mayBeRepaired(context)
+    wrongSinceUs !== null && isOtherwiseHealthy
       ? (lastGapEndUs(recorder, wrongSinceUs, nowUs) ?? wrongSinceUs)
       : nowUs;
   const leftMs = (): number => {
@@ -43,9 +49,14 @@ export function recoveryDeadline(context: TopologyContext, withinMs: number): Sh
     leftMs,
     isMissed(violations) {
       const nowUs = recorder.nowUs();
-      wrongSinceUs = violations.some(isPermanent) ? (wrongSinceUs ?? nowUs) : null;
+      const incurable = violations.filter(
+        (one) =>
+          !stallEffectOn(one, violations, repairers).delaysCure &&
+          !(isWrongIdentity(one) && (repairers.hasAutomation || mayCorrectIdentity(context))),
+      );
+      wrongSinceUs = incurable.length > 0 ? (wrongSinceUs ?? nowUs) : null;
       isOtherwiseHealthy = violations.every(({ check }) =>
-        violations.some((one) => one.check === check && isPermanent(one)),
+        incurable.some((one) => one.check === check),
       );
       const isDue = nowUs >= Math.max(startUs + withinMs * 1000, askedUs + askEveryUs);
       // A failure that the plan expects may be of another check, which needs longer to show.
@@ -56,10 +67,6 @@ export function recoveryDeadline(context: TopologyContext, withinMs: number): Sh
   };
 }
 
-function isPermanent({ code }: CheckViolation): boolean {
-  return permanentCodes.has(code);
-}
-
 /** The moment from which this event lets the deadline count; 0 when it does not. */
 function restartsAtUs(event: RunEvent): number {
   if (event.kind === 'rollout-progress') return event.lastUs;
@@ -67,13 +74,11 @@ function restartsAtUs(event: RunEvent): number {
   return isOfFault || event.kind === 'disk-recovery' ? event.atUs : 0;
 }
 
-/** Whether an operator, a Job or a sidecar may correct a server, and be slowed by the host. */
-function mayBeRepaired({ plan, recorder }: TopologyContext): boolean {
-  if (plan.setup.existing || plan.setup.steps) return true;
-  return [...recorder.world.pods.values()].some(({ part, pod }) =>
-    part === 'redis'
-      ? pod.owner?.kind !== 'StatefulSet' ||
-        pod.containers.filter(({ state }) => state !== 'terminated').length > 1
-      : part === 'other',
+/** A wrong identity fails if it lasts to the end, so whoever may correct it gets the longer wait. */
+function mayCorrectIdentity(context: TopologyContext): boolean {
+  const { world } = context.recorder;
+  const hasSidecar = livePods(world).some(
+    ({ containers }) => containers.filter(({ state }) => state !== 'terminated').length > 1,
   );
+  return hasSidecar || hasOutsideHelp(context, world);
 }

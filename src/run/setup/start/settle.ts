@@ -1,5 +1,5 @@
 import { coverageOf, spansWithin } from '../../../checker/guards/coverage.ts';
-import { permanentCodes } from '../../../checker/structure/judgement.ts';
+import { isWrongIdentity } from '../../../checker/structure/stall-rules.ts';
 import { unsettledSymptoms } from '../../../checker/structure/start/start-symptoms.ts';
 import { formedWithinMs } from '../../../expectations/green-within.ts';
 import { steadyMs } from '../../../expectations/observation-windows.ts';
@@ -177,7 +177,7 @@ export async function awaitHealthy(
       // A relapse after recovery fails its check only if it lasts.
       if (forMs > 0) announce('is at risk', violations);
       // A wrong address or id is no step of a recovery, so it is named at once.
-      const wrong = violations.filter(({ code }) => permanentCodes.has(code));
+      const wrong = violations.filter(isWrongIdentity);
       wrongSinceUs = wrong.length > 0 ? (wrongSinceUs ?? nowUs) : null;
       if (nowUs - (wrongSinceUs ?? nowUs) >= skewUs) announce('is at risk', wrong);
       if (healthySinceUs !== null && healthyForMs >= forMs) return { done: true, value: true };
