@@ -74,7 +74,8 @@ const rules: { readonly [K in Kind]: Rule<K> } = {
   // A replica dials a deleted pod's address until somebody gives it another, as a Sentinel does.
   'link-down': ({ master, astray }, circumstances) => {
     const { podIps, hasSentinels } = circumstances;
-    const isDead = astray && typeof master === 'string' && podIps.has(master.replace(/:\d+$/, ''));
+    const isDead =
+      astray && typeof master === 'string' && podIps.has(master.slice(0, master.lastIndexOf(':')));
     const mayEnd = !isDead || hasSentinels || mayBeRepaired(circumstances);
     return { delaysCure: mayEnd, mayCause: mayEnd };
   },

@@ -11,9 +11,16 @@ import { asMap } from '../../../src/model/json-value.ts';
 const redisCli = `#!/bin/sh
 # Its own server has synced at once.
 case "$*" in '--raw info replication') exec echo master_link_status:up ;; *'config set'*) exec echo OK ;; esac
-host=\${3%%.*}; shift 3
-if [ "$1" = -p ]; then up=$SENTINELS; shift 2; else up=$SERVERS; fi
-case " $up " in *" $host "*) ;; *) exit 1 ;; esac
+[ "$1" != --raw ] || shift
+host=\${2%%.*}; shift 2
+port=6379; [ "$1" != -p ] || { port=$2; shift 2; }
+if [ $port = 26379 ]; then up=$SENTINELS; error=$SENTINEL_ERROR; else up=$SERVERS; error=$SERVER_ERROR; fi
+[ "$(wc -c < "$DIR/pauses")" -lt "\${REFUSE_AFTER:-999}" ] || error='Connection refused'
+case " $up " in *" $host "*) ;; *)
+  # Without an error, it ends as the script's timeout would end it.
+  [ -n "$error" ] || exit 124
+  echo "Could not connect to Redis at $host:$port: $error" >&2; exit 1 ;;
+esac
 [ "$1" = ping ] && { echo PONG; exit; }
 [ "$1" = info ] && exec echo "slave_priority:\${PRIORITY:-100}"
 [ "$(cat "$DIR/pauses")" = .. ] && master=1 || master=0
@@ -21,11 +28,11 @@ case " $up " in *" $host "*) ;; *) exit 1 ;; esac
 printf '%s\\n' ip "redis-$master.nodes" config-epoch $master
 `;
 
-/** Starts redis-0 with data while these peers answer. @returns Whom it follows; null as a master. */
-async function startOldMaster(peers: { SENTINELS: string; SERVERS: string; PRIORITY?: string }) {
+/** Starts redis-0 among such peers. @returns Whom it follows (null as a master), and after how many pauses. */
+async function start(peers: Readonly<Record<string, string>>, dataFolder: string) {
   const dir = mkdtempSync(join(tmpdir(), 'rkc-sentinel-start-'));
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
-  for (const folder of ['conf', 'data/appendonlydir', 'run/redis', 'etc']) {
+  for (const folder of ['conf', dataFolder, 'run/redis', 'etc']) {
     mkdirSync(join(dir, folder), { recursive: true });
   }
   const objects = parseManifests((await readShipped('sentinel-claims')) ?? '', 'shipped');
@@ -51,8 +58,36 @@ async function startOldMaster(peers: { SENTINELS: string; SERVERS: string; PRIOR
   });
   expect(status, stderr).toBe(0);
   const conf = readFileSync(join(dir, 'run/redis/own.conf'), 'utf8');
-  return /^replicaof (\S+)/m.exec(conf)?.[1] ?? null;
+  const pauses = readFileSync(join(dir, 'pauses'), 'utf8').length;
+  return { follows: /^replicaof (\S+)/m.exec(conf)?.[1] ?? null, pauses };
 }
+
+const startOldMaster = async (peers: Readonly<Record<string, string>>) =>
+  (await start(peers, 'data/appendonlydir')).follows;
+
+describe('sentinel-claims: pod 0 without data, which no Sentinel answers', () => {
+  const refused = 'Connection refused';
+
+  test.each([
+    refused,
+    'Name or service not known',
+    'No address associated with hostname',
+    'Name does not resolve',
+  ])('is the first master when its peers fail with "%s"', async (error) => {
+    const peers = { SERVER_ERROR: error, SENTINEL_ERROR: error };
+    expect(await start(peers, 'data')).toEqual({ follows: null, pauses: 3 });
+  });
+
+  test.each([
+    ['a server times out', '', refused],
+    ['a Sentinel times out', refused, ''],
+    ['a peer has no route', 'No route to host', 'No route to host'],
+    ['a look-up fails', 'Temporary failure in name resolution', refused],
+  ])('waits while %s, until all refuse', async (_, SERVER_ERROR, SENTINEL_ERROR) => {
+    const peers = { SERVER_ERROR, SENTINEL_ERROR, REFUSE_AFTER: '6' };
+    expect(await start(peers, 'data')).toEqual({ follows: null, pauses: 6 });
+  });
+});
 
 describe('sentinel-claims: a master that returns with its data and is still named', () => {
   test.each(['redis-1 redis-2', 'localhost redis-1', 'redis-1'])(

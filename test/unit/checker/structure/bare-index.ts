@@ -36,10 +36,13 @@ const violation = (code: CheckViolation['code']): CheckViolation => ({
   pod: null,
   violation: { kind: 'pod-missing', pod: code },
 });
-/** But for `tilt`, they read "there is no live pod CODE". */
+/** But for `address` and `tilt`, they read "there is no live pod CODE". */
 export const sampleViolations = {
   link: violation('replication'),
-  address: violation('own-address'),
+  address: {
+    ...violation('own-address'),
+    violation: { kind: 'own-address', pod: 'redis-0', own: 'old:1', right: ['new:1'] },
+  },
   gone: violation('pod-down'),
   unready: violation('not-ready'),
   slots: { ...violation('slot-coverage'), check: 'slots-covered' },

@@ -17,7 +17,10 @@ const violation = (
   check,
   code,
   pod: text.split(' ').at(-1) ?? null,
-  violation: { kind: 'pod-missing', pod: text },
+  violation:
+    code === 'own-address'
+      ? { kind: 'own-address', pod: text, own: 'old:1', right: ['new:1'] }
+      : { kind: 'pod-missing', pod: text },
 });
 /** What people read of one. */
 const words = (text: string) => `there is no live pod ${text}`;
