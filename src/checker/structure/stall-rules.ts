@@ -73,10 +73,8 @@ const rules: { readonly [K in Kind]: Rule<K> } = {
   'too-few-replicas': transient,
   // A replica dials a deleted pod's address until somebody gives it another, as a Sentinel does.
   'link-down': ({ master, astray }, circumstances) => {
-    const { podIps, hasSentinels } = circumstances;
-    const isDead =
-      astray && typeof master === 'string' && podIps.has(master.slice(0, master.lastIndexOf(':')));
-    const mayEnd = !isDead || hasSentinels || mayBeRepaired(circumstances);
+    const isDead = astray && typeof master === 'string' && wasOfPod(master, circumstances);
+    const mayEnd = !isDead || circumstances.hasSentinels || mayBeRepaired(circumstances);
     return { delaysCure: mayEnd, mayCause: mayEnd };
   },
   'follows-no-master': transient,
@@ -90,7 +88,10 @@ const rules: { readonly [K in Kind]: Rule<K> } = {
   'follows-stranger': transient,
   'follows-unnamed': transient,
   'sentinels-disagree': transient,
-  'named-astray': transient,
+  'named-astray': ({ by = [] }, circumstances) => ({
+    delaysCure: !by.some((one) => isCutOff(one, circumstances)) || mayBeRepaired(circumstances),
+    mayCause: true,
+  }),
   'named-replica': transient,
   'knows-no-master': transient,
   'no-sentinel-knows': transient,
@@ -100,8 +101,9 @@ const rules: { readonly [K in Kind]: Rule<K> } = {
   tilt: transient,
   // A peer's hello may replace an entry, but only a reset removes a surplus one. A probe that timed
   // out may restart a Sentinel, which then leaves such an entry.
-  'sentinel-count': ({ knows, there }, circumstances) => ({
-    delaysCure: knows <= there || mayBeRepaired(circumstances),
+  'sentinel-count': ({ sentinel, knows, there }, circumstances) => ({
+    delaysCure:
+      (knows <= there && !isCutOff(sentinel, circumstances)) || mayBeRepaired(circumstances),
     mayCause: true,
   }),
   'replica-count': transient,
@@ -112,6 +114,28 @@ const rules: { readonly [K in Kind]: Rule<K> } = {
   }),
   'service-astray': transient,
 };
+
+function wasOfPod(address: string, { podIps }: Repairers): boolean {
+  return podIps.has(address.slice(0, address.lastIndexOf(':')));
+}
+
+/**
+ * Whether no hello can reach a Sentinel: it knows only a deleted master, and its peers look for it
+ * at a deleted pod's address.
+ */
+function isCutOff(sentinel: string, circumstances: Circumstances): boolean {
+  const lists = circumstances.all.flatMap(({ violation: one }) =>
+    one.kind === 'sentinel-count' || one.kind === 'replica-count'
+      ? { ...one, hasDeleted: one.astray?.some((address) => wasOfPod(address, circumstances)) }
+      : [],
+  );
+  const empty = lists.filter((one) => one.sentinel === sentinel && one.knows === 0);
+  return (
+    empty.some(({ kind }) => kind === 'sentinel-count') &&
+    empty.some(({ kind, hasDeleted }) => kind === 'replica-count' && hasDeleted) &&
+    lists.some(({ kind, hasDeleted }) => kind === 'sentinel-count' && hasDeleted)
+  );
+}
 
 /** A pod whose servers do not run yet may have a start script at work, or get its old address. */
 function mayBeRepaired({ hasAutomation, all }: Circumstances): boolean {

@@ -17,8 +17,17 @@ export function mayRepair(server: Server, all: readonly Server[]): boolean {
     commandOf(container).endsWith('/pod.cjs role-labeller');
   return (
     !start.isComplete ||
-    start.steps.some(({ isInBackground, program }) => isInBackground && program !== 'sleep') ||
+    startsInBackground(server) ||
     containers.filter(keepsRunning).some((one) => !isPassive(one) || hasActiveHandler(one))
+  );
+}
+
+/** A step does not say that its loop or subshell ends with `&`, so the scripts are searched too. */
+function startsInBackground({ start, container }: Server): boolean {
+  const scripts = [commandOf(container), ...[...container.files.values()].map(({ text }) => text)];
+  return (
+    start.steps.some(({ isInBackground, program }) => isInBackground && program !== 'sleep') ||
+    scripts.some((text) => /(\b(done|fi|esac)|[)}])( *\d?>+ *\S+)* *&(?![&>])/.test(text))
   );
 }
 

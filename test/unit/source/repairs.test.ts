@@ -8,7 +8,7 @@ import { declaredFacts } from '../../../src/source/declared-facts.ts';
 /** Its pods have a Sentinel, a role labeller, an exporter and probes, none of which repairs anything. */
 const ghosts = readFileSync(join(knownBadFolder, 'sentinel-ghosts.yaml'), 'utf8');
 const mayRepair = (text: string) =>
-  declaredFacts({ objects: parseManifests(text, 'ghosts'), selector: [['app', 'redis']] }).mayRepair;
+  declaredFacts({ objects: parseManifests(text, 'ghosts'), selector: null }).mayRepair;
 
 test('nothing in sentinel-ghosts may repair a server', () => {
   expect(mayRepair(ghosts)).toBe(false);

@@ -82,6 +82,24 @@ test.each<[string, CheckViolation[], Partial<Repairers>?]>([
   expect(judged(violations, change)).toMatchObject(excused);
 });
 
+describe('a new Sentinel that watches the deleted master', () => {
+  const lists = { sentinel: 'redis-0', name: 'mymaster', knows: 0, there: 2 };
+  const noPeers = of({ kind: 'sentinel-count', ...lists, astray: [] });
+  const noReplicas = of({ kind: 'replica-count', ...lists, astray: ['10.0.0.9:6379'] });
+
+  test('fails if it knows nobody, and nobody knows its address', () => {
+    expect(judged([noPeers, noReplicas, counted(2)]).verdict).toBe('fail');
+  });
+  test.each<[string, CheckViolation[], Partial<Repairers>?]>([
+    ['its peers have its address', [noPeers, noReplicas]],
+    ['it knows the replicas', [noPeers, counted(2)]],
+    ['it knows its peers', [noReplicas, counted(2)]],
+    ['a script may help', [noPeers, noReplicas, counted(2)], { hasAutomation: true }],
+  ])('is excused if %s', (_, violations, change) => {
+    expect(judged(violations, change)).toMatchObject(excused);
+  });
+});
+
 test('a timeout may cause a new stale entry, but no dead link', () => {
   expect(judged([counted(3)], {}, 20)).toMatchObject(excused);
   expect(judged([twice], {}, 20)).toMatchObject(excused);
