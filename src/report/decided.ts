@@ -41,13 +41,15 @@ function dataText(report: Report): string | null {
   if (operations.ok === 0 || !needed.every((id) => passed(report, id))) return null;
   const hasRemark = checks.some(
     ({ id, note, dataLoss }) =>
-      (id === 'data-kept' || id === ofLoad) && (note !== undefined || dataLoss !== undefined),
+      (id === ofLoad && note !== undefined) ||
+      ((id === 'data-kept' || id === ofLoad) && dataLoss !== undefined),
   );
   const lost = lostTally(report);
   if (hasRemark || !lost.exact) return null;
   // Client libraries have writes of their own, and the table of clients counts those.
-  // What a probe writes is not counted at all.
-  const whose = report.probes ? ' of the load' : clients.length > 0 ? ' of the app' : '';
+  // What a probe writes is not counted at all, and a note of data-kept may be about other keys.
+  const isNoted = checks.some(({ id, note }) => id === 'data-kept' && note !== undefined);
+  const whose = report.probes || isNoted ? ' of the load' : clients.length > 0 ? ' of the app' : '';
   const write = `acknowledged ${operations.jobs ? 'job' : 'write'}${whose}`;
   if (lost.count > 0) {
     return plan.assert.loss === 'window' ? `no ${write} was lost outside a loss window` : null;

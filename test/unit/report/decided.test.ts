@@ -49,3 +49,12 @@ test('a passed check that allowed a loss, or could not count it, is no proof of 
   const excused = changed(slow, 'counter-continuity', { verdict: 'fail', expectedRed: true });
   expect(decidedText(excused)).toBe('Redis recovered');
 });
+
+test('a note about the other keys limits the claim to the load, and one about the load ends it', () => {
+  expect(decidedText(changed(slow, 'data-kept', { note: 'a risk' }))).toContain(
+    'write of the load was lost',
+  );
+  expect(decidedText(changed(slow, 'counter-continuity', { note: 'evicted' }))).toBe(
+    'Redis recovered',
+  );
+});
