@@ -7,6 +7,7 @@ const alwaysMissing: readonly string[] = [
   'pods are processes in Linux namespaces; resources are not limited, and the limit of open files may be lower than on a node',
   "the host's /usr is every image's /usr, read-only; there is no registry",
   'through the Kubernetes API, pods read and write the objects of their namespace, but of pods they change only labels and annotations',
+  "fsGroup applies to claims, as with most CSI drivers, whereas kind's default storage class ignores it",
   'there is no network outside the cluster',
   "a connection to a deleted pod's address fails quickly, whereas on kind it gets no answer until the client's timeout; this can change a verdict",
   'each LoadBalancer Service has a port of its own at 127.0.0.1, which resets connections while it has no endpoints',
