@@ -1298,6 +1298,7 @@ export type Report = {
       readonly original: string;
       readonly reason: "denied" | "no-address" | "no-registry" | "not-found";
     }> | undefined;
+    readonly secondRun?: "early-probes" | "host-stall" | undefined;
     readonly loweredRequests?: string | undefined;
     readonly redisService?: undefined | {
       readonly name: string;

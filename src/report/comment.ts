@@ -13,6 +13,7 @@ import {
   chartDefaults,
   hasChosenPath,
   loadPathLines,
+  secondRunNote,
 } from './text/projection-text.ts';
 import { shortPlaces, warningLink } from './text/warning-text.ts';
 import { markedTitle, verdictMarks } from './verdict-marks.ts';
@@ -136,6 +137,7 @@ function caveats(
       lines: hasChosenPath(report) ? loadPathLines(report) : [],
     },
     ...beyondTheRun(report),
+    secondRunNote(report),
     // One row of a suite tests the crash for all.
     {
       title: 'Crash',

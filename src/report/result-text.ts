@@ -24,6 +24,7 @@ import {
   chartDefaults,
   hasChosenPath,
   loadPathLines,
+  secondRunNote,
 } from './text/projection-text.ts';
 import { failoverLines } from './text/statistics-lines.ts';
 import { stopModeLines } from './text/stop-mode-lines.ts';
@@ -38,13 +39,6 @@ import {
 import { shortWarningLines } from './text/warning-text.ts';
 
 const planFile = 'plan.yaml';
-
-const secondRunNotes = {
-  'host-stall':
-    'This is a second run, because stalls left the first undecided; the report folder has both',
-  'early-probes':
-    "This is a second run, with the probes' real delays, because the install failed with early probes; the report folder has both",
-};
 
 /** The files of a report folder that the terminal names, the most readable first. */
 export function reportFiles({ plan, verdict }: Report): readonly string[] {
@@ -157,7 +151,7 @@ export function caveats(report: Report): readonly string[] {
   const versions = standInsOf(environment).join('; ');
   const advice = verdict === 'fail' ? '; confirm the failure with --provider kind' : '';
   return [
-    ...(environment.secondRun ? [secondRunNotes[environment.secondRun]] : []),
+    ...secondRunNote(report).lines,
     ...chartDefaults(report).lines,
     ...(versions === '' ? [] : [`${versions}${advice}`]),
     ...(hasChosenPath(report) ? loadPathLines(report) : []),

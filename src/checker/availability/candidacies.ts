@@ -4,6 +4,7 @@ import { majorityOf, votesNeeded } from '../../model/server-facts.ts';
 import type { NodeView } from '../../model/view.ts';
 import { advance, podUidOf, type WorldState } from '../../topology/state.ts';
 import { during, type IndexedFault, type RunIndex } from '../run-index.ts';
+import { electionTimeoutMs } from './lost-elections.ts';
 
 export type ElectionRun = Pick<RunIndex, 'events' | 'topology' | 'timing'>;
 export type ElectionFault = Pick<IndexedFault, 'before' | 'beginUs' | 'endUs' | 'targets'>;
@@ -16,9 +17,6 @@ interface Candidacy {
   voters(world: WorldState): readonly NodeView[];
 }
 
-/** A Sentinel gives up after this time, or its failover timeout (sentinel.c, SENTINEL_ELECTION_TIMEOUT). */
-const maxElectionMs = 10_000;
-
 /**
  * Describes each election that ended before `untilUs`, and during which fewer voters lived than its
  * candidate needed. An election whose start was not observed is left out.
@@ -28,7 +26,7 @@ export function hopelessElections(
   fault: ElectionFault,
   untilUs: number,
 ): readonly string[] {
-  const lengthUs = Math.min(maxElectionMs, run.timing.failedElectionMs / 2) * 1000;
+  const lengthUs = Math.min(electionTimeoutMs, run.timing.failedElectionMs / 2) * 1000;
   const victims = fault.targets.map(({ uid }) => podUidOf(uid));
   // Any other server that does not answer may only be slow.
   const mayLive = ({ uid, status }: NodeView) =>

@@ -17,7 +17,7 @@ export interface LostElection {
 }
 
 /** A candidate gives up after this time or its failover timeout (sentinel.c, sentinelFailoverWaitStart). */
-const electionTimeoutMs = 10_000;
+export const electionTimeoutMs = 10_000;
 
 interface Election {
   readonly beginUs: number;

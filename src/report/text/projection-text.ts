@@ -31,7 +31,19 @@ export function noteSections(report: Report): readonly NoteSection[] {
     },
     ...beyondTheRun(report),
     { title: 'Crash', lines: crashNotes(report) },
+    secondRunNote(report),
   ].filter(({ lines }) => lines.length > 0);
+}
+
+const secondRunNotes = {
+  'host-stall':
+    'This is a second run, because stalls left the first undecided; the report folder has both',
+  'early-probes':
+    "This is a second run, with the probes' real delays, because the install failed with early probes; the report folder has both",
+};
+
+export function secondRunNote({ environment: { secondRun } }: Report): NoteSection {
+  return { title: 'Second run', lines: secondRun ? [secondRunNotes[secondRun]] : [] };
 }
 
 /** A verdict on a chart's defaults may be about another set-up than production's. */

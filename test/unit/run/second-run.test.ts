@@ -7,6 +7,7 @@ import type { RunEvent } from '../../../src/model/event.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Report } from '../../../src/model/report.ts';
 import { resultText } from '../../../src/report/result-text.ts';
+import { summaryMarkdown } from '../../../src/report/summary-markdown.ts';
 import { needsSecondRun } from '../../../src/run/jobs/second-run.ts';
 import { launch } from '../../../src/run/launch.ts';
 import * as running from '../../../src/run/run.ts';
@@ -51,6 +52,7 @@ test('a second run gets no third, even beside others', () => {
   } as const;
   expect(needsSecondRun({ report, failure: null, wasBesideOthers: true })).toBe(false);
   expect(resultText(report, 'report')).toContain('This is a second run');
+  expect(summaryMarkdown(report)).toContain('This is a second run');
 });
 
 /** Launches a plan whose runs end as given. An interruption among them aborts the command. */
