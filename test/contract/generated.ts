@@ -109,6 +109,21 @@ export function generatedContract(bench: Workbench): void {
     await bench.until('the pod to be gone', async () => !(await bench.find('sidehook')) || 'there');
   });
 
+  test('a sidecar can be killed from its node', async (context) => {
+    if (!bench.provider.capabilities.has('process-signal')) context.skip();
+    const initContainers = [shell(idle, { name: 'sidecar', restartPolicy: 'Always' })];
+    await bench.apply(
+      barePod('sidekill', bench.owns('sidekill'), { initContainers, containers: [shell(idle)] }),
+    );
+    const { name, uid = '' } = (await bench.ready('sidekill')).metadata;
+    await bench.provider.signalProcess?.({ name, uid }, 'sidecar', 'SIGKILL', bench.signal);
+    await bench.pod(
+      name,
+      'with a restarted sidecar',
+      (_, status) => Reflect.get(status, 'initContainerStatuses')?.[0]?.restartCount === 1,
+    );
+  });
+
   test('a liveness probe that has failed for good is not tried while its container stops', async () => {
     const labels = bench.owns('doomed');
     const probe = '[ -e /data/second ] || { echo failed >> /data/probes; exit 1; }';

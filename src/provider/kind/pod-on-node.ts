@@ -16,13 +16,13 @@ export interface PodOnNode {
   containerId(name: string): string;
 }
 
+type ContainerIds = readonly { readonly name: string; readonly containerID?: string }[];
+
 interface RunningPod {
   readonly spec?: { readonly nodeName?: string };
   readonly status?: {
-    readonly containerStatuses?: readonly {
-      readonly name: string;
-      readonly containerID?: string;
-    }[];
+    readonly initContainerStatuses?: ContainerIds;
+    readonly containerStatuses?: ContainerIds;
   };
 }
 
@@ -42,7 +42,8 @@ export function podOnNode(pod: KubeObject): PodOnNode {
     uid,
     node: spec.nodeName,
     containerId: (container) => {
-      const found = status?.containerStatuses?.find((one) => one.name === container);
+      const all = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+      const found = all.find((one) => one.name === container);
       const id = hexId.exec(found?.containerID ?? '')?.[1];
       if (id !== undefined) return id;
       throw new InfrastructureError(
