@@ -65,7 +65,7 @@ function drawPod(name: string, random: Random): DrawnPod {
   const { pick, below, shuffle } = random;
   const early = shuffle(['init', 'init', 'sidecar', 'sidecar'] as const).slice(0, below(3));
   const roles = [...early, ...Array<'main'>(pick([1, 1, 2])).fill('main')];
-  const restartPolicy = pick(['Always', 'Always', 'Always', 'OnFailure', 'Never']);
+  const restartPolicy = pick(['Always', 'Always', 'Always', 'OnFailure', 'Never'] as const);
   const troubled = below(2 * roles.length);
   const containers = roles.map((role, at) => {
     const drawn = drawContainer(`${role}${at}`, role, at === early.length, random);
@@ -74,7 +74,7 @@ function drawPod(name: string, random: Random): DrawnPod {
   const deletion = (): Action => ({ how: 'delete', graceSeconds: pick([null, null, null, 0, 8]) });
   const signal = (): Action => {
     const [target] = shuffle(containers.filter(({ role }) => role !== 'init'));
-    const how = target?.onTerm === null ? 'SIGKILL' : pick(['SIGKILL', 'SIGTERM']);
+    const how = target?.onTerm === null ? 'SIGKILL' : pick(['SIGKILL', 'SIGTERM'] as const);
     return { how, container: target?.name ?? '' };
   };
   const nothing = { how: 'nothing' } as const;
@@ -85,9 +85,13 @@ function drawPod(name: string, random: Random): DrawnPod {
     graceSeconds: pick([6, 15]),
     shareProcessNamespace: below(6) === 0,
     securityContext: {
-      ...pick([{}, { runAsUser: 1001 }, { runAsUser: 1001, runAsGroup: 3000 }]),
-      ...pick([{}, { fsGroup: 2000 }, { fsGroup: 2000, fsGroupChangePolicy: 'OnRootMismatch' }]),
-      ...pick([{}, {}, { supplementalGroups: [4000] }]),
+      ...pick<object>([{}, { runAsUser: 1001 }, { runAsUser: 1001, runAsGroup: 3000 }]),
+      ...pick<object>([
+        {},
+        { fsGroup: 2000 },
+        { fsGroup: 2000, fsGroupChangePolicy: 'OnRootMismatch' },
+      ]),
+      ...pick<object>([{}, {}, { supplementalGroups: [4000] }]),
     },
     volume: pick(['disk', 'disk', 'memory', 'memory', 'claim']),
     config: {
