@@ -1,6 +1,6 @@
 /** Compares two traces of a batch in all that Kubernetes defines. Pure. */
 import { type DrawnContainer, type DrawnPod, type Step, steps } from './draw.ts';
-import { type Entry, hasEnded, type StepTrace, statusesOf, type Trace } from './trace.ts';
+import { type Entry, hasEnded, statusesOf, type Trace } from './trace.ts';
 
 export interface Difference {
   readonly pod: string;
@@ -18,7 +18,7 @@ export function compare(pods: readonly DrawnPod[], embedded: Trace, kind: Trace)
   return pods.flatMap((pod) => {
     for (const step of steps) {
       const [ours, theirs] = [embedded, kind].map((trace) =>
-        factsOf(pod, step, trace[pod.name]?.[step]),
+        factsOf(pod, step, trace[pod.name]),
       ) as [Facts, Facts];
       const differences = [...new Set([...ours.keys(), ...theirs.keys()])]
         .filter((subject) => !agree(subject, ours.get(subject), theirs.get(subject)))
@@ -52,12 +52,15 @@ function agree(subject: string, embedded?: string | number, kind?: string | numb
   return embedded === kind;
 }
 
-function factsOf(pod: DrawnPod, step: Step, trace?: StepTrace): Facts {
+function factsOf(pod: DrawnPod, step: Step, whole?: Trace[string]): Facts {
+  const trace = whole?.[step];
   const facts: Facts = new Map([['at rest', String(trace?.atRest)]]);
   if (!trace) return facts;
   const { status, dial } = trace;
   facts.set('phase', status.phase ?? '');
-  facts.set(step === 'end' ? 'dial after deletion' : 'dial', dial);
+  if (step !== 'end') facts.set('dial', dial);
+  // A pod that had ended before has given up its address already.
+  else if (whole?.second?.status.phase === 'Running') facts.set('dial after deletion', dial);
   for (const condition of status.conditions ?? [])
     if (['Initialized', 'Ready'].includes(condition.type))
       facts.set(condition.type, condition.status);
@@ -67,6 +70,9 @@ function factsOf(pod: DrawnPod, step: Step, trace?: StepTrace): Facts {
       `${name}: state`,
       ended ? `${ended.reason} ${ended.exitCode}` : (state.waiting?.reason ?? 'running'),
     );
+    // Embedded's limitations name this: at a reboot, the kubelet may forget these containers' past.
+    const isMain = pod.containers.some((one) => one.name === name && one.role === 'main');
+    if (!isMain && steps.indexOf(step) >= steps.indexOf('reboot')) continue;
     facts.set(`${name}: restarts`, String(restartCount));
     const last = lastState.terminated;
     if (!last || !state.running) continue;

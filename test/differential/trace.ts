@@ -95,12 +95,15 @@ export function isAtRest(pod: DrawnPod, action: Action, before: Sample, now: Sam
       action.how === 'reboot' || ('container' in action && action.container === container.name);
     if (isHit && old?.state.running && starts === 0) return false;
     const restartsBefore = action.how === 'create' ? -1 : (old?.restartCount ?? 0);
+    // A reboot may make the kubelet forget a sidecar's restarts.
+    const isCounted = action.how !== 'reboot' || container.role === 'main';
+    const isNew = status.containerID !== old?.containerID;
     const probes = (['startup', 'liveness', 'readiness'] as const).filter(
       (probe) => container[probe],
     );
     return (
       said.includes('stays') &&
-      status.restartCount >= restartsBefore + starts &&
+      (isCounted ? status.restartCount >= restartsBefore + starts : isNew) &&
       probes.every((probe) => said.some((what) => what.startsWith(probe))) &&
       status.started === true &&
       status.ready !== said.includes('readiness fails')

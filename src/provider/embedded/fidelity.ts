@@ -8,6 +8,7 @@ const alwaysMissing: readonly string[] = [
   "the host's /usr is every image's /usr, read-only; there is no registry",
   'through the Kubernetes API, pods read and write the objects of their namespace, but of pods they change only labels and annotations',
   "fsGroup applies to claims, as with most CSI drivers, whereas kind's default storage class ignores it",
+  'startup and readiness probes get extra attempts right after their delay, whose failures do not count',
   'there is no network outside the cluster',
   "a connection to a deleted pod's address fails quickly, whereas on kind it gets no answer until the client's timeout; this can change a verdict",
   'each LoadBalancer Service has a port of its own at 127.0.0.1, which resets connections while it has no endpoints',
@@ -16,7 +17,10 @@ const alwaysMissing: readonly string[] = [
 function nodesMissing(nodes: number, { notReadyAfterMs, evictAfterMs }: NodeLossTimings): string[] {
   if (nodes === 1) return ['there is one node, so affinity and tolerations have no effect'];
   const times = `NotReady after ${formatMs(notReadyAfterMs)} (40 s on a cluster), its pods deleted ${formatMs(evictAfterMs)} later (300 s)`;
-  return [`${nodes} nodes, simulated by one process on one kernel; a lost one is ${times}`];
+  return [
+    `${nodes} nodes, simulated by one process on one kernel; a lost one is ${times}`,
+    'init containers and sidecars keep their restart count and last state through a reboot, whereas a kubelet may forget both',
+  ];
 }
 
 const rootlessMissing =

@@ -211,7 +211,9 @@ function started(child: ChildProcess, exited: Promise<number>): Promise<void> {
   return new Promise((resolve, reject) => {
     child.stdout?.once('data', () => resolve());
     child.once('error', reject);
-    void exited.then((code) => {
+    // On a busy host, a short command's exit may be noticed before its output.
+    const closed = new Promise((done) => child.once('close', done));
+    void Promise.all([exited, closed]).then(([code]) => {
       const said = errors.trim();
       // The script exits with 128 for the user's command, and a signal gives a higher code.
       if (code < 128 && said !== '') reject(new InfrastructureError(said));

@@ -38,6 +38,7 @@ export class ContainerRunner {
   readonly firstStart: Promise<void>;
   readonly #options: RunnerOptions;
   #backoff = new RestartBackoff();
+  #isProbeKill = false;
   #restartDelay: { readonly ms: number; readonly end: AbortSignal } | null = null;
   readonly #stopping = new AbortController();
   #firstStarted = () => {};
@@ -71,7 +72,8 @@ export class ContainerRunner {
         if (this.#restartDelay) await pause(this.#restartDelay.ms, this.#restartDelay.end);
         this.#restartDelay = null;
         if (this.#stopping.signal.aborted || !this.#restarts(exitCode)) return;
-        const delayMs = this.#backoff.delayAfterExitMs(Date.now());
+        const delayMs = this.#backoff.delayAfterExitMs(Date.now(), this.#isProbeKill);
+        this.#isProbeKill = false;
         if (delayMs > 0) {
           const message = `back-off ${delayMs < 60_000 ? `${delayMs / 1000}s` : `${delayMs / 60_000}m`} restarting failed container=${container.name} pod=${pod.metadata.name}_${pod.metadata.namespace}(${pod.metadata.uid})`;
           recordEvent(node.store, pod, 'Warning', 'BackOff', message);
@@ -250,6 +252,7 @@ export class ContainerRunner {
       onReady: (ready) => this.#record.set({ ready }),
       onDead: (probe) => {
         if (this.#stopping.signal.aborted) return;
+        this.#isProbeKill = true;
         this.#probes?.terminating();
         const graceMs = this.#graceMs(probe.terminationGracePeriodSeconds);
         void this.#end(instance, AbortSignal.timeout(graceMs));
