@@ -19,7 +19,7 @@ describe.skipIf(lab.missing !== null)('on kind with a worker', { tags: 'nightly'
   rebootContract(bench);
 
   test('generated pods behave as on embedded', { timeout: 1_800_000 }, async () => {
-    const pods = drawPods(1, 40);
+    const pods = drawPods(11, 40);
     const kind = await runPods(bench.provider, pods, console.log);
     const provider = await openCluster('embedded', lab);
     const embedded = await runPods(provider, pods, console.log).finally(() => provider.dispose());

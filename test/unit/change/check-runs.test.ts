@@ -93,7 +93,7 @@ test("the base's run reads the base's folder in this process, and reports into t
 });
 
 test('the reason opens with what an inconclusive run decided, unless a failure was taken out', async () => {
-  const open = await check({ 'fresh-install': [decidedButStalled] });
+  const open = await check({ 'fresh-install': [decidedButStalled, decidedButStalled] });
   expect(open.reason).toBe(
     'no acknowledged write was lost, but the test of a fresh install is inconclusive',
   );

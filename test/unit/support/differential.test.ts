@@ -32,7 +32,7 @@ const ended = (exitCode: number, restartCount: number): Side => {
 };
 
 function subjects(step: Step, embedded: Side, kind: Side): string[] {
-  const quiet = { atRest: true, status: {}, events: [], dial: 'not dialled' };
+  const quiet = { atRest: true, status: { phase: 'Running' }, events: [], dial: 'not dialled' };
   const trace = (side: Side): Trace => ({
     [pod.name]: Object.fromEntries(
       steps.map((one) => [one, one === step ? { ...quiet, ...side } : quiet]),
@@ -83,6 +83,20 @@ test('only the address of a deleted pod may fail on embedded and be silent on ki
   expect(subjects('first', fails, silent)).toEqual(['dial']);
   expect(subjects('end', { dial: 'answers s1-p0' }, silent)).toEqual(['dial after deletion']);
   expect(subjects('end', fails, { dial: 'answers s1-p0' })).toEqual(['dial after deletion']);
+});
+
+test("a reboot may change a sidecar's restart count, but not a main container's", () => {
+  const restarted = (name: string, restartCount: number): Side => {
+    const state = { running: { startedAt: '' } };
+    return {
+      status: { containerStatuses: [{ name, ready: true, restartCount, state, lastState: {} }] },
+    };
+  };
+  const differing = (step: Step, name: string) =>
+    subjects(step, restarted(name, 1), restarted(name, 0));
+  expect(differing('reboot', 'side')).toEqual([]);
+  expect(differing('reboot', 'main')).toEqual(['main: restarts']);
+  expect(differing('first', 'side')).toEqual(['side: restarts']);
 });
 
 test('a pod that comes to rest on neither provider is no agreement', () => {

@@ -90,6 +90,25 @@ test('the crash back-off starts at once, then 10 s doubling to 5 min, and forget
   expect(backoff.delayAfterExitMs(nowMs + 600_001)).toBe(0);
 });
 
+test.each([
+  [25, [0, 0, 0, 0, 40]],
+  [5, [0, 0, 10, 20, 40]],
+])(
+  'after a probe kills a container every %i s, the back-off goes by the exit before',
+  (runSeconds, delays) => {
+    const backoff = new RestartBackoff();
+    let nowMs = 1_000_000;
+    const seen = delays.map(() => {
+      nowMs += runSeconds * 1000;
+      const delayMs = backoff.delayAfterExitMs(nowMs, true);
+      nowMs += delayMs;
+      backoff.restarted(nowMs);
+      return delayMs / 1000;
+    });
+    expect(seen).toEqual(delays);
+  },
+);
+
 test('no address is given twice, and a full network says so', () => {
   const pool = new AddressPool('10.1.0.0/16', 254);
   expect([pool.take(), pool.take(), pool.take()]).toEqual(['10.1.0.254', '10.1.0.255', '10.1.1.0']);
