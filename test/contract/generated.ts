@@ -124,6 +124,37 @@ export function generatedContract(bench: Workbench): void {
     );
   });
 
+  test('a container that its liveness probe kills twice meets no back-off', async () => {
+    const isThird = '[ "$(cat /data/runs | wc -l)" -ge 3 ]';
+    await bench.apply(
+      barePod('twice', bench.owns('twice'), {
+        volumes: [{ name: 'data', emptyDir: {} }],
+        containers: [
+          shell(`trap "exit 0" TERM; echo >> /data/runs; touch /tmp/up; ${idle}`, {
+            volumeMounts: [dataMount],
+            livenessProbe: {
+              exec: { command: ['sh', '-c', `[ ! -e /tmp/up ] || ${isThird}`] },
+              periodSeconds: 1,
+              timeoutSeconds: 30,
+              failureThreshold: 1,
+            },
+          }),
+        ],
+      }),
+    );
+    await bench.pod(
+      'twice',
+      'in its third run',
+      (_, { containerStatuses: [main] = [] }) => main?.restartCount === 2 && main.ready,
+    );
+    const events = await bench.provider.list('Event', null, bench.signal);
+    const reasons = events
+      .filter((event) => (event.involvedObject as { name?: string }).name === 'twice')
+      .map(({ reason }) => reason);
+    expect(reasons).toContain('Killing');
+    expect(reasons).not.toContain('BackOff');
+  });
+
   test('a liveness probe that has failed for good is not tried while its container stops', async () => {
     const labels = bench.owns('doomed');
     const probe = '[ -e /data/second ] || { echo failed >> /data/probes; exit 1; }';
