@@ -58,6 +58,31 @@ test.each(['valkey/valkey:8.0.2', 'redis:8.4'])(
   },
 );
 
+test.runIf(process.getuid?.() === 0).each([
+  ['redis:7.4', 999, true],
+  ['redis:7.4', 1000, false],
+  ['redis:8.8', 1000, false],
+  ['valkey/valkey:9.1', 1000, true],
+])('in %s, user %i can write to /data: %s', async (image, runAsUser, canWrite) => {
+  const command = ['touch', '/data/file'];
+  const name = await start(image, { command, securityContext: { runAsUser } });
+  expect(await exitCodeOf(name)).toBe(canWrite ? 0 : 1);
+});
+
+test("Valkey's image has a folder for its socket, and every image one for logs", async () => {
+  const command = ['touch', '/run/valkey/file', '/var/log/file'];
+  expect(await exitCodeOf(await start(withInit, { command }))).toBe(0);
+});
+
+test.each([
+  ['cat /proc/1/comm\n', 'sh\n'],
+  ['cat /proc/1/comm', 'cat\n'],
+])("Alpine's shell runs %j with the main process %j", async (text, main) => {
+  const name = await start('redis:8.0-alpine', { command: ['sh', '-c', text] });
+  expect(await exitCodeOf(name)).toBe(0);
+  await bench.says(name, main);
+});
+
 const script = ['sh', '-c', 'echo up; until [ -f /tmp/end ]; do sleep 0.1; done; exit 7'];
 
 test.each([

@@ -22,5 +22,5 @@ test.each([
   ['valkey', '9.2.0', false, true],
   ['valkey', null, false, true],
 ] as const)('%s %s: volume %s, init process %s', (family, version, hasDataVolume, hasInit) => {
-  expect(imageFacts({ family, version })).toEqual({ hasDataVolume, hasInit });
+  expect(imageFacts({ family, version })).toMatchObject({ hasDataVolume, hasInit });
 });

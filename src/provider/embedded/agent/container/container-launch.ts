@@ -1,5 +1,6 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { withShellOfBase } from '../image/base-tools.ts';
 import type { Image } from '../image/images.ts';
 import { layOutRoot } from '../image/root-filesystem.ts';
 import type { Sandbox } from '../image/sandbox.ts';
@@ -63,7 +64,7 @@ export async function launch(request: LaunchRequest): Promise<Instance> {
     fifos,
     credentials,
     environment,
-    argv,
+    argv: withShellOfBase(image.base, argv),
     root,
     sandbox: request.sandbox,
     log: request.log,

@@ -10,6 +10,20 @@ const absent: Readonly<Record<ImageBase, readonly string[]>> = {
 };
 
 /**
+ * Bash replaces itself with the last command of `sh -c SCRIPT`. The shell of busybox stays if the
+ * script ends with a line break, as a YAML block does, and then keeps SIGTERM from that command.
+ */
+export function withShellOfBase(
+  base: ImageBase | null,
+  argv: readonly string[],
+): readonly string[] {
+  return argv.map((word, at) => {
+    const isScript = /(^|\/)sh$/.test(argv[at - 2] ?? '') && /^-\w*c/.test(argv[at - 1] ?? '');
+    return base === 'busybox' && isScript && word.endsWith('\n') ? `${word}\nexit\n` : word;
+  });
+}
+
+/**
  * Mounts that make the host's /usr/bin look like the image's. A script that needs bash or curl then
  * fails in an image without them, as it does on a cluster. The shell of busybox knows `[[`,
  * `source` and `echo -e`, which Debian's does not, so bash under the name of sh comes closest.

@@ -9,6 +9,8 @@ export interface ImageFacts {
   readonly hasDataVolume: boolean;
   /** The entry point runs below tini. A container's `command` replaces both. */
   readonly hasInit: boolean;
+  /** The modes of the folders that the server's user owns, by their path below the root. */
+  readonly ownedFolders: Readonly<Record<string, number>>;
 }
 
 /**
@@ -24,12 +26,16 @@ const changes = {
   },
 } as const;
 
+/** Older Valkey images may be stricter, but when that changed is unknown. */
+const ownedFolders = { redis: { data: 0o755 }, valkey: { data: 0o1777, 'run/valkey': 0o1777 } };
+
 /** A tag such as `8.1`, `8` or `latest` stands for the newest version that fits it. */
 export function imageFacts({ family, version }: ServerVersion): ImageFacts {
   const { volumeRemoved, initAdded } = changes[family];
   return {
     hasDataVolume: !hasChange(version, volumeRemoved),
     hasInit: hasChange(version, initAdded),
+    ownedFolders: ownedFolders[family],
   };
 }
 

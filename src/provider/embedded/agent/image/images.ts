@@ -9,12 +9,13 @@ import { serverIds } from '../kubelet/pod-etc.ts';
 import { bitnamiFiles, missingInLog, needsImageText } from './bitnami.ts';
 import { featureMissingIn, lacksPipefail } from './build-features.ts';
 import { failurePipe, toolFailures } from './busybox.ts';
+import type { ImageFacts } from './image-facts.ts';
 import { type ImageBase, type Match, matchImage, whyUnknown } from './image-match.ts';
 import { launcherScript } from './launcher.ts';
 import { foldersNeededBy } from './package-root.ts';
 import { type Programs, programsFor } from './programs.ts';
 import { type Refusal, refusalInLog, refusalMessage } from './refusals.ts';
-import { exporterLacksTls, initProcess } from './stand-ins.ts';
+import { exporterLacksTls, initProcess, keepingOwner } from './stand-ins.ts';
 import type { Tools } from './tools.ts';
 import type { YoungerOptions } from './younger-options.ts';
 
@@ -25,8 +26,8 @@ export interface Image {
   readonly entrypoint: readonly string[];
   readonly command: readonly string[];
   readonly workingDir: string;
-  /** The /data of a server's official image. Without root, its owner is null. */
-  readonly data?: { readonly isVolume: boolean; readonly owner: number | null };
+  /** Set for a server's official image. Without root, the owner of its folders is null. */
+  readonly server?: ImageFacts & { readonly owner: number | null };
   readonly user: Programs['user'];
   readonly stopSignal: NodeJS.Signals;
   /** The folder that becomes /usr/local in the container. */
@@ -116,6 +117,9 @@ export class ImageStore {
     const launcher = launcherScript(programs.entrypoint, !this.#options.rootless);
     writeFileSync(join(bin, 'docker-entrypoint.sh'), launcher, { mode: 0o755 });
     if (facts?.hasInit) writeFileSync(join(own, 'tini'), initProcess, { mode: 0o755 });
+    if (this.#options.rootless)
+      for (const name of ['chown', 'chgrp'])
+        writeFileSync(join(bin, name), keepingOwner(name), { mode: 0o755 });
     await mountAll(this.#options.tools, binds);
     const serverId = serverIds[programs.entrypoint.server?.user ?? ''] ?? null;
     const owner = this.#options.rootless ? null : serverId;
@@ -127,7 +131,7 @@ export class ImageStore {
       ],
       command: programs.command,
       workingDir: programs.workingDir,
-      ...(facts && { data: { isVolume: facts.hasDataVolume, owner } }),
+      ...(facts && { server: { ...facts, owner } }),
       user: programs.user,
       stopSignal: programs.stopSignal,
       localFolder,

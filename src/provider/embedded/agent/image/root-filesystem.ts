@@ -33,7 +33,9 @@ interface Backing {
 }
 
 const rootFolders = ['usr', 'etc', 'dev', 'proc', 'sys', 'run', 'root', 'mnt', 'opt', 'srv'];
-const openFolders = {
+const folderModes = {
+  'var/cache': 0o755,
+  'var/log': 0o755,
   tmp: 0o1777,
   'var/tmp': 0o1777,
   data: 0o777,
@@ -62,7 +64,7 @@ export function layOutRoot(
   const local = join(folder, 'local');
   const source = join(folder, 'src');
   for (const name of rootFolders) mkdirSync(join(root, name), { recursive: true });
-  for (const [name, mode] of Object.entries(openFolders)) {
+  for (const [name, mode] of Object.entries(folderModes)) {
     mkdirSync(join(root, name), { recursive: true });
     chmodSync(join(root, name), mode);
   }
@@ -84,14 +86,17 @@ export function layOutRoot(
   ];
   for (const own of image.ownFolders) mkdirSync(join(root, own), { recursive: true });
   const at = (path: string) => fstabPath(join(root, path));
-  // An entry point that had to change this owner would fail on a read-only root.
-  if (image.data?.owner) chownSync(join(root, 'data'), image.data.owner, image.data.owner);
+  const { ownedFolders = {}, owner = null, hasDataVolume: hasVolume = false } = image.server ?? {};
+  const makeOwned = (path: string, mode: number | undefined) => {
+    mkdirSync(path, { recursive: true });
+    if (owner !== null) chownSync(path, owner, owner);
+    if (mode !== undefined) chmodSync(path, mode);
+  };
+  for (const [name, mode] of Object.entries(ownedFolders)) makeOwned(join(root, name), mode);
   // An image's VOLUME is writable even if the root is not, because containerd mounts a volume there.
   const data = join(folder, 'data');
-  const hasVolume = image.data?.isVolume === true;
   if (hasVolume) {
-    mkdirSync(data);
-    chmodSync(data, 0o777);
+    makeOwned(data, ownedFolders.data);
     backings.push({ path: '/data', folder: data });
   }
   const own = volumeMounts(mountsOf(container, volumes), volumes, environment, root, backings);

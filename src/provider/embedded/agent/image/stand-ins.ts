@@ -30,6 +30,26 @@ done
 `;
 
 /**
+ * Plays `chown` or `chgrp` without root, where only the id 0 exists and the kernel refuses any other.
+ * The real program still runs, so a missing file or a read-only mount fails.
+ */
+export function keepingOwner(program: string): string {
+  return `#!/bin/sh
+id=0
+for word do
+  shift
+  case $word in
+    --reference*) id= ;;
+    -*) ;;
+    *) word=\${id:-$word} id= ;;
+  esac
+  set -- "$@" "$word"
+done
+PATH=/usr/bin:/bin exec ${program} "$@"
+`;
+}
+
+/**
  * Lets a local program play the server of a public image. Those images are built with protected
  * mode off (docker-library/redis patches the source), while other builds refuse clients from other
  * pods unless configured otherwise. An older server also stops at options that came after it. They
