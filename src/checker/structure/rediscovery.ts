@@ -60,6 +60,14 @@ export function allowingRediscovery(
   return { ...judgement, risks: [...(judgement.risks ?? []), ...risks] };
 }
 
+/** Whether a span that ends so long after the set-up was last healthy may be a rediscovery alone. */
+export function mayBeRediscovery(span: ViolationSpan, unhealthyMs: number): boolean {
+  return (
+    unhealthyMs <= rediscoveryMs &&
+    span.violations.every((one) => rediscoveringSentinel(one, span) !== null)
+  );
+}
+
 function rediscoveries(spans: readonly ViolationSpan[]): readonly Rediscovery[] {
   const sentinelsIn = (span: ViolationSpan) =>
     span.violations.flatMap((one) => rediscoveringSentinel(one, span) ?? []);

@@ -80,7 +80,7 @@ export async function executeRun(
       needs: setup,
       fitted: plan.provider,
       // A second run has no third that could install with the real delays.
-      probesEarly: mayProbeEarly(plan) && !options.secondRun,
+      probesEarly: mayProbeEarly(plan, setup) && !options.secondRun,
       undo,
       signal,
       chose,

@@ -2,6 +2,7 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { parseAllDocuments } from 'yaml';
 import { InterruptedError } from '../../../src/model/errors.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import type { Plan } from '../../../src/model/plan.ts';
@@ -142,7 +143,26 @@ test('only a run that gave up before any fault has a failed install', () => {
 });
 
 test('a plan that tests or times the install keeps the real delays', () => {
-  expect(mayProbeEarly(plan)).toBe(true);
-  expect(mayProbeEarly(withFaults({ assertOnly: true }).plan)).toBe(false);
-  expect(mayProbeEarly({ ...plan, assert: { ...plan.assert, greenWithinMs: 5000 } })).toBe(false);
+  expect(mayProbeEarly(plan, deployed())).toBe(true);
+  expect(mayProbeEarly(withFaults({ assertOnly: true }).plan, deployed())).toBe(false);
+  const timed = { ...plan, assert: { ...plan.assert, greenWithinMs: 5000 } };
+  expect(mayProbeEarly(timed, deployed())).toBe(false);
+});
+
+function deployed(...more) {
+  const text = readFileSync(join(import.meta.dirname, '../../../manifests/sentinel-proxy.yaml'));
+  const objects = [...parseAllDocuments(String(text)).map((one) => one.toJS()), ...more];
+  return { objects, selector: 'named', app: { service: 'app', own: true } };
+}
+
+test.each(['Job', 'Deployment'])("a %s of the user's keeps the real delays", (kind) => {
+  const client = (labels) => ({
+    kind,
+    metadata: { name: 'client' },
+    spec: { template: { metadata: { labels }, spec: { containers: [{ image: 'node:24' }] } } },
+  });
+  expect(mayProbeEarly(plan, deployed(client({})))).toBe(false);
+  const ofApp = deployed(client({ 'redis-k8s-chaos/part': 'app' }));
+  expect(mayProbeEarly(plan, ofApp)).toBe(true);
+  expect(mayProbeEarly(plan, { ...ofApp, app: { service: 'app', own: false } })).toBe(false);
 });

@@ -7,6 +7,7 @@ import {
 } from '../../../topology/state.ts';
 import { phaseUs } from '../../phases.ts';
 import { isExisting, ofKind, type RunIndex, worldAt } from '../../run-index.ts';
+import { mayBeRediscovery } from '../rediscovery.ts';
 import { violationSpans } from '../violation-spans.ts';
 
 /** A violation this short before the fault is a coincidence and not a broken set-up, ms. */
@@ -57,8 +58,10 @@ export function violationsBefore(
   const loadUs = lasting ? phaseUs(run.events, 'load-before', 'begin') : null;
   const lastHealthy =
     loadUs === null ? undefined : partsFrom(loadUs).findLast((one) => one.violations.length === 0);
+  // The run postpones its fault while a Sentinel that was just reset finds the servers again.
+  const isPassing = lastHealthy && mayBeRediscovery(last, (untilUs - lastHealthy.toUs) / 1000);
   return {
-    lasting,
+    lasting: lasting && !isPassing,
     found: shown.map(({ violation }) => violation),
     healthyUntilUs: lastHealthy?.toUs ?? null,
   };

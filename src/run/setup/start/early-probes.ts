@@ -1,16 +1,32 @@
 /** The run's side of the shortcut that tries startup and readiness probes within their delay. */
+import { isWorkload } from '../../../kube/resolved/objects.ts';
 import type { RunEvent } from '../../../model/event.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
+import { markedPart } from '../../../source/parts/redis-service.ts';
+import { companionsOf } from '../../../source/parts/services/proxy.ts';
+import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
+import type { Setup } from '../../../source/setup.ts';
 import type { RunContext } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 
 /** For the first attempt after a delay, ms. */
 const attemptMs = 120_000;
 
-/** False where the install is the subject, or the plan gives it a deadline. */
-export function mayProbeEarly({ faults, assert }: Plan): boolean {
-  return !faults.assertOnly && assert.greenWithinMs == null;
+/** False where the install is the subject, has a deadline, or starts a client of the user's. */
+export function mayProbeEarly({ faults, assert, setup: given }: Plan, setup: Deployed): boolean {
+  return !faults.assertOnly && assert.greenWithinMs == null && !given.steps && !hasClients(setup);
+}
+
+type Deployed = Pick<Setup, 'objects' | 'selector' | 'app'>;
+
+/** An early Service may harm an app or a Job in a way that shows only after the install. */
+function hasClients(setup: Deployed): boolean {
+  const ofRedis = [...workloadsOf(setup), ...companionsOf(setup)];
+  const isClient = (one: KubeObject) =>
+    isWorkload(one) && markedPart(one) === null && !ofRedis.includes(one);
+  return !setup.app.own || setup.objects.some(isClient);
 }
 
 /**

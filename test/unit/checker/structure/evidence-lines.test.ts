@@ -251,3 +251,17 @@ test.each([
   const topology = { ...bareIndex([]).topology, violations: () => [{ ...sampleViolations.link, code }] };
   expect(violationsBefore(bareIndex([], { topology }), worldAt([], 0), 50e6) !== null).toBe(counts);
 });
+
+// biome-ignore format: one case in each line
+test.each([
+  ['was reset 5 s before the fault', 45, [], false],
+  ['has not found its replicas for 13 s', 37, [], true],
+  ['has listed a stale replica for 5 s', 45, ['old:1'], true],
+])('a Sentinel that %s', (_, seconds, astray, lasting) => {
+  const violation = { kind: 'replica-count', sentinel: 'redis-0', knows: 1, there: 2, astray };
+  const found = [{ ...sampleViolations.link, violation }];
+  const topology = { ...bareIndex([]).topology, violations: ({ endpoints }) => (endpoints.has('wrong') ? found : []) };
+  const load = at(30_000, { kind: 'phase', name: 'load-before', edge: 'begin' });
+  const run = bareIndex([load, violationsFrom(seconds, 'link')], { topology });
+  expect(violationsBefore(run, worldAt(run.events, 50e6), 50e6)?.lasting).toBe(lasting);
+});
