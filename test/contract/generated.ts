@@ -124,10 +124,11 @@ export function generatedContract(bench: Workbench): void {
     );
   });
 
-  test('a container that its liveness probe kills twice meets no back-off', async () => {
+  test('a container that its liveness probe kills twice has failed, but meets no back-off', async () => {
     const isThird = '[ "$(cat /data/runs | wc -l)" -ge 3 ]';
     await bench.apply(
       barePod('twice', bench.owns('twice'), {
+        restartPolicy: 'OnFailure',
         volumes: [{ name: 'data', emptyDir: {} }],
         containers: [
           shell(`trap "exit 0" TERM; echo >> /data/runs; touch /tmp/up; ${idle}`, {

@@ -46,6 +46,8 @@ function agree(subject: string, embedded?: string | number, kind?: string | numb
     return Math.max(embedded, kind) <= 2 * Math.min(embedded, kind) + 6;
   // A time is missing with its events, which another subject reports.
   if (typeof embedded === 'number' || typeof kind === 'number') return true;
+  // A kubelet may remove a dead container before it has reported that container's exit.
+  if (subject.endsWith(': last state') && kind === undefined) return true;
   // The one exception, which embedded's limitations name.
   if (subject === 'dial after deletion' && kind === 'silent' && embedded?.startsWith('fails'))
     return true;
@@ -70,10 +72,10 @@ function factsOf(pod: DrawnPod, step: Step, whole?: Trace[string]): Facts {
       `${name}: state`,
       ended ? `${ended.reason} ${ended.exitCode}` : (state.waiting?.reason ?? 'running'),
     );
-    // Embedded's limitations name this: at a reboot, the kubelet may forget these containers' past.
+    // Embedded's limitations name this: at a reboot, the kubelet may forget the other containers' restarts.
     const isMain = pod.containers.some((one) => one.name === name && one.role === 'main');
-    if (!isMain && steps.indexOf(step) >= steps.indexOf('reboot')) continue;
-    facts.set(`${name}: restarts`, String(restartCount));
+    if (isMain || steps.indexOf(step) < steps.indexOf('reboot'))
+      facts.set(`${name}: restarts`, String(restartCount));
     const last = lastState.terminated;
     if (!last || !state.running) continue;
     facts.set(`${name}: last state`, `${last.reason} ${last.exitCode}`);

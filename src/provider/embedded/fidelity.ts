@@ -9,6 +9,7 @@ const alwaysMissing: readonly string[] = [
   'through the Kubernetes API, pods read and write the objects of their namespace, but of pods they change only labels and annotations',
   "fsGroup applies to claims, as with most CSI drivers, whereas kind's default storage class ignores it",
   'startup and readiness probes get extra attempts right after their delay, whose failures do not count',
+  'a restarted container always has a last state, which a kubelet may lose',
   'there is no network outside the cluster',
   "a connection to a deleted pod's address fails quickly, whereas on kind it gets no answer until the client's timeout; this can change a verdict",
   'each LoadBalancer Service has a port of its own at 127.0.0.1, which resets connections while it has no endpoints',
@@ -19,7 +20,7 @@ function nodesMissing(nodes: number, { notReadyAfterMs, evictAfterMs }: NodeLoss
   const times = `NotReady after ${formatMs(notReadyAfterMs)} (40 s on a cluster), its pods deleted ${formatMs(evictAfterMs)} later (300 s)`;
   return [
     `${nodes} nodes, simulated by one process on one kernel; a lost one is ${times}`,
-    'init containers and sidecars keep their restart count and last state through a reboot, whereas a kubelet may forget both',
+    'init containers and sidecars keep their restart count through a reboot, whereas a kubelet may forget it',
   ];
 }
 

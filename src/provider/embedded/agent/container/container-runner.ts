@@ -71,7 +71,9 @@ export class ContainerRunner {
         this.#firstStarted();
         if (this.#restartDelay) await pause(this.#restartDelay.ms, this.#restartDelay.end);
         this.#restartDelay = null;
-        if (this.#stopping.signal.aborted || !this.#restarts(exitCode)) return;
+        // A probe's kill is a failure even if the container then exits with 0.
+        if (this.#stopping.signal.aborted || !this.#restarts(this.#isProbeKill ? 1 : exitCode))
+          return;
         const delayMs = this.#backoff.delayAfterExitMs(Date.now(), this.#isProbeKill);
         this.#isProbeKill = false;
         if (delayMs > 0) {
