@@ -17,7 +17,7 @@ export const lostElection: WarningEntry = {
     }),
   fix: {
     summary:
-      "An election can fail by chance. If that delay is too long, lower Sentinel's failover-timeout, but keep it above the time of a full sync",
+      "If that delay is too long, lower Sentinel's failover-timeout, but keep it above the time of a full sync",
     at: atSentinelSetting('failover-timeout'),
   },
 };

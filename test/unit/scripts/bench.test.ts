@@ -19,5 +19,5 @@ test('every benchmark has a file and a row in bench/README.md', () => {
 test.each([[[]], [['release']], [['constructor']]])('the arguments %j list the names', (args) => {
   const { status, stderr } = bench(...args);
   expect(status).toBe(64);
-  expect(stderr).toContain('name one of: check, checker');
+  expect(stderr).toContain('name one of: chart, check, checker');
 });
