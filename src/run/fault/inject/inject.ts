@@ -98,6 +98,10 @@ export async function injectFault(
     await recordLastSnapshot(context, injection, aimed);
 
   await context.state.listPodsBeforeFault?.();
+  // Recorded before any output, which may block until that list is too old.
+  const pods = targets.map(({ pod }) => pod).join(', ') || 'nothing';
+  const drawn = draws.length > 0 ? { draws } : {};
+  recordFault(context, aimed, 'inject', `${fault.name} of ${pods}`, { ...drawn, ...dosage });
   for (const target of targets) {
     progress.say(
       `injecting ${fault.name}: ${target.pod} (${target.ip}, ${targetRoleText(target)})`,
@@ -106,9 +110,6 @@ export async function injectFault(
   for (const { of, among, drawn } of draws) {
     progress.say(`drawn by the seed: ${drawn} of ${among.length} ${of} (${among.join(', ')})`);
   }
-  const pods = targets.map(({ pod }) => pod).join(', ') || 'nothing';
-  const drawn = draws.length > 0 ? { draws } : {};
-  recordFault(context, aimed, 'inject', `${fault.name} of ${pods}`, { ...drawn, ...dosage });
   const injectedUs = recorder.nowUs();
   const runIds = runIdsOf(context, targets);
   const holds = await injectAndRecordUpgrade(context, fault, injection);
