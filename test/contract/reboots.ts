@@ -41,5 +41,14 @@ export function rebootContract(bench: Workbench): void {
       restartCount: 0,
       state: { terminated: { exitCode: 255, reason: 'Unknown' } },
     });
+
+    // The start after the reboot was the first restart, so the next one meets the back-off.
+    const { name, uid = '' } = restarted.metadata;
+    await bench.provider.signalProcess?.({ name, uid }, 'main', 'SIGKILL', bench.signal);
+    await bench.until('an event about the back-off', async () => {
+      const events = await bench.provider.list('Event', null, bench.signal);
+      const about = events.filter((one) => (one.involvedObject as { name?: string }).name === name);
+      return about.some(({ reason }) => reason === 'BackOff') || 'none';
+    });
   });
 }

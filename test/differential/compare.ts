@@ -59,6 +59,7 @@ function factsOf(pod: DrawnPod, step: Step, whole?: Trace[string]): Facts {
   const facts: Facts = new Map([['at rest', String(trace?.atRest)]]);
   if (!trace) return facts;
   const { status, dial } = trace;
+  const hasRebooted = steps.indexOf(step) >= steps.indexOf('reboot');
   facts.set('phase', status.phase ?? '');
   if (step !== 'end') facts.set('dial', dial);
   // A pod that had ended before has given up its address already.
@@ -74,8 +75,7 @@ function factsOf(pod: DrawnPod, step: Step, whole?: Trace[string]): Facts {
     );
     // Embedded's limitations name this: at a reboot, the kubelet may forget the other containers' restarts.
     const isMain = pod.containers.some((one) => one.name === name && one.role === 'main');
-    if (isMain || steps.indexOf(step) < steps.indexOf('reboot'))
-      facts.set(`${name}: restarts`, String(restartCount));
+    if (isMain || !hasRebooted) facts.set(`${name}: restarts`, String(restartCount));
     const last = lastState.terminated;
     if (!last || !state.running) continue;
     facts.set(`${name}: last state`, `${last.reason} ${last.exitCode}`);
@@ -93,6 +93,11 @@ function factsOf(pod: DrawnPod, step: Step, whole?: Trace[string]): Facts {
   for (const [at, earlier] of pod.containers.entries())
     for (const later of pod.containers.slice(at + 1))
       addOrders(facts, pod, step, events, [earlier, later]);
+  // With the restarts that the kubelet may forget goes their back-off.
+  for (const { name, role } of pod.containers)
+    for (const subject of hasRebooted && role !== 'main' ? facts.keys() : [])
+      if (subject.startsWith(`${name}: seconds`) && /restart$|to "starts"/.test(subject))
+        facts.delete(subject);
   return facts;
 }
 

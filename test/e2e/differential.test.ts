@@ -19,7 +19,8 @@ describe.skipIf(lab.missing !== null)('on kind with a worker', { tags: 'nightly'
   rebootContract(bench);
 
   test('generated pods behave as on embedded', { timeout: 1_800_000 }, async () => {
-    const pods = drawPods(11, 40);
+    // On two cores, a kubelet with many more pods is late by more than the comparison allows.
+    const pods = drawPods(11, 12);
     const kind = await runPods(bench.provider, pods, console.log);
     const provider = await openCluster('embedded', lab);
     const embedded = await runPods(provider, pods, console.log).finally(() => provider.dispose());

@@ -20,7 +20,7 @@ function nodesMissing(nodes: number, { notReadyAfterMs, evictAfterMs }: NodeLoss
   const times = `NotReady after ${formatMs(notReadyAfterMs)} (40 s on a cluster), its pods deleted ${formatMs(evictAfterMs)} later (300 s)`;
   return [
     `${nodes} nodes, simulated by one process on one kernel; a lost one is ${times}`,
-    'init containers and sidecars keep their restart count through a reboot, whereas a kubelet may forget it',
+    'init containers and sidecars keep their restart count through a reboot and start without a back-off, whereas a kubelet may do either',
   ];
 }
 

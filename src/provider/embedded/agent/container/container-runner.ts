@@ -57,6 +57,9 @@ export class ContainerRunner {
     const { earlier } = options;
     this.#record = new ContainerRecord(options.container, earlier, () => options.onChange());
     this.#attempts = this.#record.status.restartCount;
+    // The start after a reboot is a main container's first restart, so the next one must wait.
+    const isMain = options.pod.spec.containers.some(({ name }) => name === options.container.name);
+    if (isMain && this.#record.status.lastState.terminated) this.#backoff.restarted(Date.now());
   }
 
   /** Resolves when the container will not be started again, because of its policy or `stop`. */
