@@ -109,6 +109,22 @@ export function generatedContract(bench: Workbench): void {
     await bench.until('the pod to be gone', async () => !(await bench.find('sidehook')) || 'there');
   });
 
+  test('a sidecar is stopped when a later init container fails the pod', async () => {
+    const initContainers = [
+      shell(idle, { name: 'sidecar', restartPolicy: 'Always' }),
+      shell('sleep 1; exit 3', { name: 'init' }),
+    ];
+    const spec = { restartPolicy: 'Never', initContainers, containers: [shell(idle)] };
+    await bench.apply(barePod('unborn', bench.owns('unborn'), spec));
+    await bench.pod(
+      'unborn',
+      'failed, with a stopped sidecar',
+      (_, status) =>
+        status.phase === 'Failed' &&
+        Reflect.get(status, 'initContainerStatuses')?.[0]?.state.terminated !== undefined,
+    );
+  });
+
   test('a sidecar can be killed from its node', async (context) => {
     if (!bench.provider.capabilities.has('process-signal')) context.skip();
     const initContainers = [shell(idle, { name: 'sidecar', restartPolicy: 'Always' })];

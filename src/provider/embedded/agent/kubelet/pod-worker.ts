@@ -174,7 +174,9 @@ export class PodWorker {
       await Promise.race([sidecar ? this.#started(runner) : done, this.#aborted()]);
       if (this.#terminating.signal.aborted) return this.#stop([...running, done]);
       const failed = runner.status.state.terminated?.exitCode !== 0;
-      if (!sidecar && failed) return this.#publish(); // restartPolicy Never: the pod has failed
+      if (sidecar || !failed) continue;
+      this.#publish(); // restartPolicy Never: the pod has failed
+      return this.#stop(running);
     }
     this.#initialized = true;
     const main = pod.spec.containers.filter(({ name }) => !this.#finishedStatus(name));
