@@ -20,7 +20,7 @@ export async function measureDifferential(args: string[]): Promise<number> {
     args,
     allowPositionals: true,
     options: {
-      pods: { type: 'string', default: '40' },
+      pods: { type: 'string', default: '12' },
       keep: { type: 'string', default: 'reports/differential' },
     },
   });
