@@ -4,7 +4,7 @@
  * FLAGS go to every run and replace the measurement's own of the same name.
  * A published row is overwritten only when it ran as documented, or when `--page` names the file.
  * Exit 1 when a run did not end as expected; its report stays in the `--keep` folder.
- * `charts`, `clients`, `differential`, `examples`, `groups`, `mutations` and `variations` have options of their own: see their files in measure/.
+ * `causes`, `charts`, `clients`, `differential`, `examples`, `groups`, `mutations` and `variations` have options of their own: see their files in measure/.
  */
 
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { openWorkspace } from '../test/support/run-tool.ts';
 import { startBusyLoops } from '../test/support/starvation.ts';
+import { measureCauses } from './measure/causes.ts';
 import { measureCharts } from './measure/charts.ts';
 import { measureClients } from './measure/clients.ts';
 import { measureDifferential } from './measure/differential.ts';
@@ -26,6 +27,7 @@ import { type Result, summarize, withRow } from './measure/summary.ts';
 import { measureVariations } from './measure/variations.ts';
 
 if (process.argv[2] === 'variations') process.exit(await measureVariations(process.argv.slice(3)));
+if (process.argv[2] === 'causes') process.exit(await measureCauses(process.argv.slice(3)));
 if (process.argv[2] === 'charts') process.exit(measureCharts(process.argv.slice(3)));
 if (process.argv[2] === 'clients') process.exit(await measureClients(process.argv.slice(3)));
 if (process.argv[2] === 'differential')
@@ -40,7 +42,7 @@ const [name = '', ...extraFlags] = positionals;
 const measurement =
   measurements.get(name) ??
   usageError(
-    `name one of: charts, clients, differential, examples, groups, mutations, restarts, variations, ${[...measurements.keys()].join(', ')}`,
+    `name one of: causes, charts, clients, differential, examples, groups, mutations, restarts, variations, ${[...measurements.keys()].join(', ')}`,
   );
 const runs = wholeNumber('runs', measurement.runs, 1);
 const jobs = wholeNumber('jobs', measurement.jobs ?? 1, 1);

@@ -94,7 +94,7 @@ export async function measureVariations(args: string[]): Promise<number> {
   return wrong === 0 && counts.agrees >= 0.95 * runs.length ? 0 : 1;
 }
 
-function parseOptions(args: string[]) {
+export function parseOptions(args: string[]) {
   const { values, positionals } = parseArgs({
     args,
     allowPositionals: true,

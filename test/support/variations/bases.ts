@@ -1,4 +1,5 @@
 /** The set-ups whose verdict is known (model-labelled), before any change. */
+import type { CauseId } from '../../../src/checker/causes/catalogue.ts';
 import type { CheckId } from '../../../src/model/verdict/finding.ts';
 
 /** Everything from which a set-up's files and its command line are written. */
@@ -8,6 +9,19 @@ export interface Design {
   /** The id of a row of the suite, a fault that has none, or `crashRow`. */
   readonly row: string;
   readonly storage: 'claim' | 'unused-claim' | 'empty-dir';
+  /** When a killed master returns; left out: as soon as the kubelet restarts it. */
+  readonly returns?: 'before-election' | 'during-election' | 'after-election';
+  /** Replaces settings of the servers; null removes one. */
+  readonly settings?: Readonly<Record<string, string | null>>;
+  readonly quorum?: number;
+  /** Pod 0 always starts as the master, and the others as its replicas. */
+  readonly hasFixedRoles?: true;
+  /** A master's preStop hook asks the Sentinels for a failover, and pauses no writes. */
+  readonly hasUnpausedHandover?: true;
+  /** The server is a child of its script, which passes no signal on. */
+  readonly lacksExec?: true;
+  readonly hasWrongLivenessPort?: true;
+  readonly isLossStrict?: true;
   readonly name: string;
   readonly labelKey: string;
   readonly port: number;
@@ -69,6 +83,12 @@ export interface Base {
   readonly design: Partial<Design>;
   /** Left out for a healthy set-up. */
   readonly failingCheck?: CheckId;
+  /** The causes that name the flaw. */
+  readonly causes?: readonly CauseId[];
+  /** Causes that are true of it, but name only a consequence. */
+  readonly consequences?: readonly CauseId[];
+  /** The faults that must all lead to the same advice. Only `drawBroken` draws one. */
+  readonly faults?: readonly [Partial<Design>, ...Partial<Design>[]];
   /** The rows that it survives besides the default one. A known-bad set-up keeps its own. */
   readonly otherRows?: readonly [string, ...string[]];
 }
@@ -88,6 +108,10 @@ export const plainDesign: Design = {
   probePeriodSeconds: 2,
   failureTimeoutMs: 5000,
 };
+
+export const heldDelete = { row: 'held-delete' };
+export const plainDelete = { row: 'plain-delete' };
+export const kill = { row: 'process-kill' };
 
 const podRows = [
   'plain-delete',
@@ -120,24 +144,30 @@ export const bases: readonly Base[] = [
     weight: 1,
     design: { storage: 'unused-claim' },
     failingCheck: 'data-kept',
+    causes: ['only-copy-not-persisted'],
+    faults: [heldDelete, plainDelete, kill],
   },
   {
     name: 'single-empty-dir',
     weight: 1,
     design: { storage: 'empty-dir' },
     failingCheck: 'data-kept',
+    causes: ['only-copy-not-persisted'],
+    faults: [heldDelete, plainDelete],
   },
   {
     name: 'single-ready-too-late',
     weight: 2,
     design: { row: 'plain-delete', readinessDelaySeconds: 20, outageBudgetSeconds: 10 },
     failingCheck: 'outage-within-budget',
+    causes: ['slow-readiness'],
   },
   {
     name: 'single-app-connects-once',
     weight: 1,
     design: { web: 'connects-once' },
     failingCheck: 'probe-recovers',
+    causes: ['probe-not-recovered'],
   },
   {
     name: 'single-rolling-update',
@@ -145,6 +175,7 @@ export const bases: readonly Base[] = [
     chance: 0.025,
     design: { row: 'rolling-restart', isDeployment: true, hasRollingUpdate: true },
     failingCheck: 'counter-continuity',
+    causes: ['writes-to-old-master', 'replacement-started-early'],
   },
   {
     name: 'single-wrong-target-port',
@@ -152,6 +183,7 @@ export const bases: readonly Base[] = [
     chance: 0.025,
     design: { hasWrongTargetPort: true, hasWorker: true },
     failingCheck: 'topology-formed',
+    causes: ['service-leads-nowhere'],
   },
   {
     name: 'replicated',
@@ -164,6 +196,8 @@ export const bases: readonly Base[] = [
     weight: 1,
     design: { topology: 'replicated', storage: 'empty-dir' },
     failingCheck: 'data-kept',
+    causes: ['master-restarted-empty'],
+    faults: [heldDelete, plainDelete],
   },
   {
     name: 'sentinel',
@@ -176,6 +210,7 @@ export const bases: readonly Base[] = [
     weight: 1,
     design: { topology: 'sentinel', failureTimeoutMs: 15_000, outageBudgetSeconds: 8 },
     failingCheck: 'outage-within-budget',
+    causes: ['slow-failure-detection'],
   },
   {
     name: 'sentinel-service-stays-behind',
@@ -183,6 +218,7 @@ export const bases: readonly Base[] = [
     chance: 0.04,
     design: { topology: 'sentinel', hasPinnedService: true, hasWorker: true, isOnlyRedis: true },
     failingCheck: 'routes-kept',
+    causes: ['route-leads-to-replica', 'service-not-updated'],
   },
   { name: 'cluster', weight: 3, design: { topology: 'cluster' }, otherRows: failoverRows },
   {
@@ -190,6 +226,8 @@ export const bases: readonly Base[] = [
     weight: 1,
     design: { topology: 'cluster', storage: 'empty-dir' },
     failingCheck: 'identity-kept',
+    causes: ['nodes-conf-lost'],
+    consequences: ['no-replicas', 'old-node-not-forgotten'],
   },
 ];
 

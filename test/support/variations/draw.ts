@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import { type Random, seededRandom } from '../../../src/platform/random.ts';
 import { type Base, bases, canFailOver, crashRow, type Design, plainDesign } from './bases.ts';
 import { changes } from './changes.ts';
+import { brokenBases } from './flaws.ts';
 
 export interface Variation {
   readonly seed: number;
@@ -13,18 +14,41 @@ export interface Variation {
 
 const defaultRowChance = 0.45;
 
+/** Each draw has its own stream, so a new change leaves the rest of every seed as it was. */
+function stream(seed: number, name: string): Random {
+  return seededRandom(hash('sha1', `${seed} ${name}`, 'buffer').readUInt32BE());
+}
+
+function byWeight(some: readonly Base[]): [Base, ...Base[]] {
+  return some.flatMap((one) => Array(one.weight).fill(one)) as [Base, ...Base[]];
+}
+
 export function drawVariation(seed: number, { crash = false } = {}): Variation {
-  // Each draw has its own stream, so a new change leaves the rest of every seed as it was.
-  const stream = (name: string): Random =>
-    seededRandom(hash('sha1', `${seed} ${name}`, 'buffer').readUInt32BE());
-  const { pick, next } = stream('base');
-  const weighted = pick(bases.flatMap((one) => Array(one.weight).fill(one)) as [Base, ...Base[]]);
-  const base = bases.find(({ name, chance = 0 }) => stream(name).next() < chance) ?? weighted;
+  const { pick, next } = stream(seed, 'base');
+  const weighted = pick(byWeight(bases));
+  const base = bases.find(({ name, chance = 0 }) => stream(seed, name).next() < chance) ?? weighted;
+  const row = base.otherRows && next() >= defaultRowChance ? pick(base.otherRows) : undefined;
+  return withChanges(seed, base, crash ? crashRow : row);
+}
+
+/** Consecutive seeds go through every broken base, and then through each one's faults. */
+export function drawBroken(seed: number): Variation {
+  const all = byWeight(brokenBases);
+  const at = seed % all.length;
+  const base = all[at] as Base;
+  const turn = Math.floor(seed / all.length) * base.weight + at;
+  const fault = base.faults?.[turn % base.faults.length];
+  return withChanges(seed, { ...base, design: { ...base.design, ...fault } });
+}
+
+function withChanges(
+  seed: number,
+  base: Base,
+  row = base.design.row ?? plainDesign.row,
+): Variation {
   const design = { ...plainDesign, ...base.design };
-  const drawnRow = base.otherRows && next() >= defaultRowChance ? pick(base.otherRows) : design.row;
-  const row = crash ? crashRow : drawnRow;
   const drawn = Object.entries(changes).flatMap(([name, { chance, fits, make }]) => {
-    const random = stream(name);
+    const random = stream(seed, name);
     const isDrawn = random.next() < chance && (fits?.({ ...design, row }) ?? true);
     return isDrawn ? { name, made: make(random, design) } : [];
   });
@@ -59,7 +83,8 @@ export function describeVariation({ base, row, changes }: Variation): string {
   const words = changes.map(({ name, made }) =>
     [name, ...Object.values(made).filter((value) => value !== true)].join('='),
   );
-  return `${base.name}, ${row} [${words.join(' ')}]`;
+  const fault = [row, base.design.returns ?? []].flat().join(' ');
+  return `${base.name}, ${fault} [${words.join(' ')}]`;
 }
 
 const shrinkRuns = 8;

@@ -47,6 +47,14 @@ function filesOf(design: Design): File[] {
   ];
 }
 
+/** Only a plan can time a master's return. Writes one if needed, and gives it as an argument. */
+export function writePlan({ row, returns }: Design, dir: string): string[] {
+  if (!returns) return [];
+  const faults = { steps: [{ fault: row, return: returns }] };
+  writeFileSync(join(dir, 'plan.yaml'), yaml({ apiVersion: 'redis-k8s-chaos/v1', faults }));
+  return ['plan.yaml'];
+}
+
 export function flagsOf(design: Design, dir: string): string[] {
   const { row, release, outageBudgetSeconds } = design;
   const entry = battery.find(({ id }) => id === row) ?? { fault: row, hold: 'auto' };
@@ -56,14 +64,15 @@ export function flagsOf(design: Design, dir: string): string[] {
   const flags = [
     release ? ['--chart', dir, '--release-name', release] : ['--manifests', dir],
     design.isOnlyRedis && ['--only-redis'],
-    isCrash ? ['--crash'] : row !== 'held-delete' && ['--fault', entry.fault],
+    design.isLossStrict && ['--loss', 'strict'],
+    isCrash ? ['--crash'] : row !== 'held-delete' && !design.returns && ['--fault', entry.fault],
     entry.hold === 'none' && ['--hold', 'none'],
     /^(node|zone)-/.test(row) && ['--zones', '3'],
     outageBudgetSeconds && ['--outage-budget', `${outageBudgetSeconds}s`],
     hasProbe && ['--probe', 'http://web/'],
     ['--rate', '40', '--client', 'none'],
     // With --failovers, a run leaves the crash out.
-    isShort && !isCrash && ['--failovers', '1'],
+    isShort && !isCrash && !design.returns && ['--failovers', '1'],
     isShort && ['--data', '1Mi'],
     isShort && design.topology === 'cluster' && ['--form', 'tool'],
     // A probe needs the whole hold, and a Deployment's pod cannot be held.

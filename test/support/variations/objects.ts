@@ -206,6 +206,7 @@ function redisPod(
     initContainers: when(hasServer && settingsIn === 'init-container', copy),
     containers,
     volumes,
+    ...(design.lacksExec && { terminationGracePeriodSeconds: 5 }),
     ...(design.isNonRootPod && { securityContext: { runAsUser: 1001, fsGroup: 1001 } }),
     ...(design.topology === 'sentinel' && {
       dnsConfig: { options: [{ name: 'ndots', value: '2' }] },

@@ -1,5 +1,6 @@
 /** Compares a report with the known verdict and with what the witness saw. */
 import type { Report } from '../../../src/model/report.ts';
+import { isFailure } from '../../../src/model/verdict/finding.ts';
 import { redChecks, type StoredReport } from '../run-tool.ts';
 import type { Base } from './bases.ts';
 import type { Ack } from './witness.ts';
@@ -25,6 +26,27 @@ export function judgeVerdict({ failingCheck }: Base, report: Report): Judgement 
   if (isRight) return { outcome: 'agrees', detail };
   const expected = failingCheck ? `fail ${failingCheck} with a cause` : 'pass';
   return { outcome: 'wrong-verdict', detail: `${detail}, expected ${expected}` };
+}
+
+export interface CauseJudgement {
+  readonly outcome: 'exact' | 'general' | 'wrong' | 'no-failure';
+  /** The report states the cause as a fact, as 1.6.0 did with every cause. */
+  readonly isShown: boolean;
+}
+
+/** The first cause must name the flaw, because people act on that one. A wrong cause counts anywhere. */
+export function judgeCause(
+  { causes = [], consequences = [] }: Base,
+  { checks }: Pick<Report, 'checks'>,
+): CauseJudgement {
+  const failures = checks.filter(isFailure);
+  if (failures.length === 0) return { outcome: 'no-failure', isShown: false };
+  const named = failures.flatMap(({ cause }) => cause ?? []);
+  const wrong = named.filter(({ id }) => ![...causes, ...consequences].some((one) => one === id));
+  const decisive = wrong.length > 0 ? wrong : named.slice(0, 1);
+  const isShown = decisive.some(({ confidence }) => confidence !== 'guess');
+  if (wrong.length > 0) return { outcome: 'wrong', isShown };
+  return { outcome: causes.some((id) => id === named[0]?.id) ? 'exact' : 'general', isShown };
 }
 
 /** Either client may spend a timeout of 1 s on a dead address twice, and pauses between its writes. */

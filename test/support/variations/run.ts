@@ -8,7 +8,7 @@ import { asPlainUser } from '../plain-user.ts';
 import { openWorkspace, readReport, runTool } from '../run-tool.ts';
 import { plainDesign, rootRows } from './bases.ts';
 import { describeVariation, designOf, type Variation } from './draw.ts';
-import { flagsOf, writeSource } from './folder.ts';
+import { flagsOf, writePlan, writeSource } from './folder.ts';
 import { type Judgement, judgeFigures, judgeVerdict } from './oracles.ts';
 import type { Ack } from './witness.ts';
 import { witnessRun } from './witness-process.ts';
@@ -65,26 +65,29 @@ interface RunOptions {
   readonly provider: Provider;
   /** A built `dist/cli.cjs`. */
   readonly cli: string;
+  /** Leaves the figures unchecked, which saves the witness's CPU. */
+  readonly skipsWitness?: true;
   /** The folder in which to keep the source, the command and the evidence; null for none. */
   readonly keepIn: (judgement: Judgement) => string | null;
 }
 
 export async function runVariation(
   variation: Variation,
-  { provider, cli, keepIn }: RunOptions,
+  { provider, cli, keepIn, skipsWitness }: RunOptions,
 ): Promise<Judgement> {
   using workspace = openWorkspace(cli);
   const { dir, reportDir } = workspace;
   const design = designOf(variation);
   writeSource(design, join(dir, 'source'));
   const args = [
-    ...['run', '--provider', provider, '--seed', String(variation.seed)],
+    ...['run', ...writePlan(design, dir), '--provider', provider, '--seed', String(variation.seed)],
     ...[...flagsOf(design, './source'), ...imageFlags(design.image, provider)],
   ];
   const programs = design.release ? ['helm'] : design.isKustomized ? ['kustomize'] : [];
   const user = design.isPlainUser ? asPlainUser(workspace, programs) : workspace;
   let witnessed: Promise<Ack[] | string> = Promise.resolve([]);
   const output = await runTool(user, args, 'few', (run) => {
+    if (skipsWitness) return;
     witnessed = witnessRun(run, workspace, design, provider === 'kind').catch(String);
   }).then(({ stderr, stdout }) => stderr + stdout, String);
   let judgement = judge(variation, reportDir, output, await witnessed);
@@ -96,7 +99,7 @@ export async function runVariation(
   const kept = keepIn(judgement);
   if (kept !== null) {
     rmSync(kept, { recursive: true, force: true });
-    for (const name of ['source', 'report', 'witness.ndjson']) {
+    for (const name of ['source', 'plan.yaml', 'report', 'witness.ndjson']) {
       if (existsSync(join(dir, name)))
         cpSync(join(dir, name), join(kept, name), { recursive: true });
     }

@@ -78,7 +78,8 @@ function settingsOf(design: Design): Setting[] {
       'cluster-announce-ip': '$POD_IP',
     }),
   };
-  return [...Object.entries(settings), ...loginSettings(design)];
+  const all = { ...settings, ...Object.fromEntries(loginSettings(design)), ...design.settings };
+  return Object.entries(all).filter(([, value]) => value !== null);
 }
 
 const isFixed = ([, value]: Setting): boolean => !value.includes('$');
@@ -93,13 +94,14 @@ export function configFile(design: Design): string {
 function roleLines(design: Design): string[] {
   const { name, sentinels, cli } = namesOf(design);
   const { topology, podName, port } = design;
-  if (topology === 'replicated' && !design.hasReplicaWorkload) {
-    return [`[ "${podName}" = ${name}-0 ] || follow="--replicaof ${hostOf(design)} ${port}"`];
-  }
+  const byOrdinal = `[ "${podName}" = ${name}-0 ] || follow="--replicaof ${hostOf(design)} ${port}"`;
+  if (topology === 'replicated' && !design.hasReplicaWorkload) return [byOrdinal];
   if (topology !== 'sentinel') return [];
+  const self = `self=${hostOf(design, podName)}`;
+  if (design.hasFixedRoles) return [self, byOrdinal];
   const ask = `timeout 2 ${cli} -h ${sentinels} -p ${sentinelPort} sentinel get-master-addr-by-name ${masterName}`;
   return [
-    `self=${hostOf(design, podName)}`,
+    self,
     // A master that returns waits for the failover, which would discard its new writes.
     'for try in $(seq 60); do',
     `  until master=$(${ask} | head -n 1); [ -n "$master" ]; do sleep 0.5; done`,
@@ -116,7 +118,10 @@ export function serverStart(design: Design, isReplica: boolean): string[] | stri
   const all = settingsOf(design);
   const inPod = all.filter((one) => !isFixed(one));
   const flags = (settings: readonly Setting[]): string[] =>
-    settings.flatMap(([name, value]) => [`--${name}`, value]);
+    settings.flatMap(([name, value]) => [
+      `--${name}`,
+      ...(name === 'save' ? value.split(' ') : [value]),
+    ]);
   const words = [
     namesOf(design).server,
     ...{
@@ -130,11 +135,13 @@ export function serverStart(design: Design, isReplica: boolean): string[] | stri
   const role = roleLines(design);
   const write = ['cat > /work/redis.conf <<EOF', ...all.map(configLine), 'EOF'];
   const lines = [...role, ...(settingsIn === 'script' ? write : [])];
-  if (lines.length === 0 && design.passwordIn !== 'file' && !design.hasScriptFile) {
+  const needsShell = design.passwordIn === 'file' || design.hasScriptFile || design.lacksExec;
+  if (lines.length === 0 && !needsShell) {
     return words.map((word) => (word.startsWith('$') ? `$(${word.slice(1)})` : word));
   }
   const quoted = words.map((word) => (/^(\$|$)/.test(word) ? `"${word}"` : word));
-  return text([...lines, `exec ${quoted.join(' ')}${role.length > 0 ? ' $follow' : ''}`]);
+  const start = `${quoted.join(' ')}${role.length > 0 ? ' $follow' : ''}`;
+  return text([...lines, ...(design.lacksExec ? [start, 'echo stopped'] : [`exec ${start}`])]);
 }
 
 /** Sentinel keeps its id and the current master in its file, which is on a claim. */
@@ -144,13 +151,18 @@ export function sentinelStart(design: Design): string {
     '[ -e /data/sentinel.conf ] || cat > /data/sentinel.conf <<EOF',
     'sentinel resolve-hostnames yes',
     'sentinel announce-hostnames yes',
-    `sentinel monitor ${masterName} ${hostOf(design)} ${design.port} 2`,
+    `sentinel monitor ${masterName} ${hostOf(design)} ${design.port} ${design.quorum ?? 2}`,
     `sentinel down-after-milliseconds ${masterName} ${design.failureTimeoutMs}`,
     `sentinel failover-timeout ${masterName} 10000`,
     ...(design.passwordIn ? [`sentinel auth-pass ${masterName} ${passwordInShell(design)}`] : []),
     'EOF',
     `exec ${namesOf(design).server} /data/sentinel.conf --sentinel`,
   ]);
+}
+
+/** A pod with a Sentinel that outlives the first master. */
+function peerSentinel(design: Design): string {
+  return `${namesOf(design).name}${design.hasSidecarSentinels ? '' : '-sentinel'}-2`;
 }
 
 export function serverProbes(design: Design): object {
@@ -164,6 +176,8 @@ export function serverProbes(design: Design): object {
     ping: ask('ping'),
     tcp: { tcpSocket: { port: 'redis' } },
   };
+  const { cli, sentinels } = namesOf(design);
+  const failover = `${cli} -h ${peerSentinel(design)}.${sentinels} -p ${sentinelPort} sentinel failover ${masterName}`;
   const times = { periodSeconds, timeoutSeconds: 5 };
   // A probe that kills sooner than in a minute would be a second fault.
   const patient = { ...times, failureThreshold: 60 / periodSeconds };
@@ -174,6 +188,12 @@ export function serverProbes(design: Design): object {
     }),
     ...(liveness && { livenessProbe: { ...kinds[liveness], ...patient } }),
     ...(design.hasStartupProbe && { startupProbe: { ...kinds.tcp, ...patient } }),
+    ...(design.hasWrongLivenessPort && {
+      livenessProbe: { tcpSocket: { port: design.port + 1 }, periodSeconds: 1 },
+    }),
+    ...(design.hasUnpausedHandover && {
+      lifecycle: { preStop: ask(`role | grep -q master && ${failover} && sleep 4`) },
+    }),
   };
 }
 

@@ -6,12 +6,14 @@ import { changes } from '../../support/variations/changes.ts';
 import {
   balancedSeeds,
   designOf,
+  drawBroken,
   drawVariation,
   healthySeeds,
   shrink,
 } from '../../support/variations/draw.ts';
+import { brokenBases } from '../../support/variations/flaws.ts';
 import { flagsOf } from '../../support/variations/folder.ts';
-import { judgeFigures, judgeVerdict } from '../../support/variations/oracles.ts';
+import { judgeCause, judgeFigures, judgeVerdict } from '../../support/variations/oracles.ts';
 import type { Ack } from '../../support/variations/witness.ts';
 
 const drawn = Array.from({ length: 200 }, (_, at) => drawVariation(at + 1));
@@ -68,6 +70,33 @@ test.each([
   expect(judgeVerdict(base, { verdict, checks, reasons: [] } as unknown as Report).outcome).toBe(
     outcome,
   );
+});
+
+test('sixty seeds draw every broken base, each with its causes', () => {
+  const names = Array.from({ length: 60 }, (_, at) => drawBroken(900 + at).base.name);
+  expect(new Set(names).size).toBe(brokenBases.length);
+  expect(brokenBases.filter(({ causes }) => !causes?.length)).toEqual([]);
+});
+
+test.each([
+  [['root', 'effect'], 'exact', true],
+  [['root?'], 'exact', false],
+  [['effect', 'root'], 'general', true],
+  [[''], 'general', false],
+  [['root', 'other'], 'wrong', true],
+  [['root', 'other?'], 'wrong', false],
+  [[], 'no-failure', false],
+])('the causes %j are %s, and shown: %s', (ids, outcome, isShown) => {
+  const checks = ids.map((id) => ({
+    verdict: 'fail',
+    ...(id && {
+      cause: { id: id.replace('?', ''), confidence: id.endsWith('?') ? 'guess' : 'shown' },
+    }),
+  }));
+  expect(judgeCause({ causes: ['root'], consequences: ['effect'] }, { checks })).toEqual({
+    outcome,
+    isShown,
+  });
 });
 
 /** Five seconds of writes, one a second. */
