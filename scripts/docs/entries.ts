@@ -4,10 +4,11 @@ import { ruleLimits, warningLimits } from '../../src/cli/limits.ts';
 import { lintRules } from '../../src/lint/catalogue.ts';
 import { severityText } from '../../src/lint/severity.ts';
 
-/** Every cause, in the order in which they are tried. Its evidence is left to `explain`. */
+/** Every cause. Its evidence is left to `explain`. */
 export function causeEntries(): string {
-  const entries = causes.map(({ id, explanation, fix }) =>
+  const entries = causes.map(({ id, explanation, fix, ...cause }) =>
     entry(id, explanation, {
+      ...('toDecide' in cause && { 'A guess': prose(`To decide, ${cause.toDecide}`) }),
       Fix: prose(fix.summary),
       ...(id in warningCatalogue && {
         'Same id': `[a warning](warnings.md#${id}), which has its own meaning`,

@@ -9,7 +9,7 @@ import { answerText } from '../report/answers/answers.ts';
 import { lossOfPass } from '../report/answers/losses.ts';
 import { writesLost } from '../report/answers/rpo-answer.ts';
 import { mergeEqual } from '../report/equal-findings.ts';
-import { diagnosticLines } from '../report/text/diagnostics-text.ts';
+import { diagnosticLines, seenOf } from '../report/text/diagnostics-text.ts';
 import { fixLines } from '../report/text/fix-text.ts';
 import { adjustmentLines } from '../report/text/warning-text.ts';
 import type { PlaceOf } from './manifest-place.ts';
@@ -106,7 +106,7 @@ function annotationOf(check: Finding): Annotation {
     `expected: ${check.expected}`,
     `observed: ${check.observed}`,
     ...(check.why === undefined ? [] : [`why: ${check.explanation ?? check.why}`]),
-    ...diagnosticLines(check.diagnostics),
+    ...diagnosticLines(seenOf(check)),
     ...fixLines(check.fix),
     ...adjustmentLines(check),
     ...check.evidence.map((line) => `- ${line}`),

@@ -15,6 +15,7 @@ import type {
 import type { EventLineResults } from '../model/schema/event-line-results.ts';
 import type { NotJudged } from '../model/verdict/exemption.ts';
 import { checkIds, type Finding } from '../model/verdict/finding.ts';
+import { applicationChecks } from '../model/verdict/subject.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import type { Warning } from '../model/verdict/warning.ts';
 import { applicationExemptions } from './applications/exemptions.ts';
@@ -31,15 +32,19 @@ import { evidenceOfCause, withCause, withSharedCause } from './causes/catalogue.
 import { confinementOf, withRefusedConnection } from './causes/confinement.ts';
 import { causeContext } from './causes/context.ts';
 import { jointOutages } from './causes/joint-outages.ts';
+import { replicasLeftBehind } from './causes/replicas-left-behind.ts';
 import { diagnosisFor } from './causes/service/diagnosis.ts';
 import { withRpo } from './data/durability.ts';
 import { withDiagnostics } from './diagnostics/describe.ts';
+import { lastActionLines } from './diagnostics/last-actions.ts';
+import { lossEvidence } from './diagnostics/loss.ts';
+import { lossLines } from './diagnostics/seen.ts';
 import { finalFindings, finalInput } from './families.ts';
 import { markedAttempts, outageBudget, writeFence } from './figures.ts';
 import { withGeneratorTotals } from './generators.ts';
 import { withHeadline } from './headline.ts';
 import { indexEvidence } from './index-evidence.ts';
-import type { Analysis } from './load-analysis.ts';
+import type { Analysis, LoadResult } from './load-analysis.ts';
 import { loadCheckerOf } from './loads/catalogue.ts';
 import { embeddedGaps } from './profile/embedded-gaps.ts';
 import { type Projection, project } from './profile/projection.ts';
@@ -140,7 +145,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   });
   // A failure that the evidence supports has a cause, whatever the plan then makes of it.
   const supported = after['missing-evidence'];
-  const causes = explained(run, supported, observed, perFault, analysis.rollbacks);
+  const causes = explained(run, supported, observed, perFault, analysis.rollbacks, load);
   // The sort is stable, so the faults of one check stay in order.
   const all = after['expected-failure']
     .map((finding, index) => {
@@ -179,6 +184,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   const verdictOf = faultVerdicts(run, load, all, analysis.rollbacks);
   const warnings = warningsOf(run, supported, {
     'joint-group-outage': jointOutages(run, supported, perFault),
+    'replica-left-behind': replicasLeftBehind(run, supported, perFault),
   });
   const projection = project(run);
   const untested = embeddedGaps(run);
@@ -252,21 +258,31 @@ function forReport(finding: Finding): Finding {
   return reported;
 }
 
-/** Adds to each failure its known cause, and to all but a pass what Redis and Kubernetes said. */
+/** Adds to each failure its events and its known cause, and to all but a pass what Redis and Kubernetes said. */
 function explained(
   run: RunIndex,
   findings: readonly Finding[],
   observed: readonly Finding[],
   perFault: readonly FaultAccount[],
   rollbacks: Analysis['rollbacks'],
-): Finding[] {
+  load: LoadResult,
+): readonly Finding[] {
+  if (findings.every(({ verdict }) => verdict === 'pass')) return findings;
+  const losses = lossEvidence(run, load);
   const accountOf = responsibleFault(run, perFault, rollbacks);
   const all = findings.map((finding, index) => {
     if (finding.verdict === 'pass') return finding;
     const account = accountOf(finding);
-    const context = causeContext(finding, { run, account, perFault, findings });
+    const context = causeContext(finding, { run, account, perFault, findings, losses });
+    const isOfRedis = !finding.client && !applicationChecks.includes(finding.id);
+    const seen =
+      finding.verdict === 'fail' &&
+      isOfRedis &&
+      (context.loss
+        ? lossLines(context.loss)
+        : lastActionLines(run, finding, context.fault ? account : undefined));
     return withDiagnostics(
-      withCause(finding, context),
+      withCause({ ...finding, ...(seen && { seen }) }, context),
       diagnosisFor(run, finding, context),
       // A failure that a host stall leaves open has lost its symptoms.
       evidenceOfCause(finding.verdict === 'fail' ? finding : (observed[index] ?? finding), context),

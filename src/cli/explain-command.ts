@@ -90,7 +90,12 @@ function topics(): readonly Topic[] {
         ],
       };
     }),
-    ...causes.map(({ id, explanation, evidence, checks, fix }): Topic => {
+    ...causes.map((cause): Topic => {
+      const { id, explanation, checks, fix } = cause;
+      const evidence =
+        'shownBy' in cause
+          ? cause.shownBy
+          : `${cause.suggestedBy}. That makes it a guess; to decide, ${cause.toDecide}`;
       const about = [`${explanation}.`, `Evidence: ${evidence}.`, `Checks: ${checks.join(', ')}`];
       return { id, kind: 'cause', lines: [...about, ...adviceLines(fix)] };
     }),

@@ -33,6 +33,11 @@ export function exitLines(log: string): readonly string[] {
   return shortened([...distinct(errors).slice(-maxEarlierLines), ...tail]);
 }
 
+/** The end of a log, with each message once. */
+export function lastLines(log: string): readonly string[] {
+  return shortened(distinct(linesOf(log).slice(-maxTailLines)).slice(-maxEarlierLines));
+}
+
 /**
  * The configuration lines that made Redis 8 exit. It keeps an unknown directive for a module, and
  * lists those that none took. They are sorted here, because its order differs from start to start.

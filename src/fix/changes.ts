@@ -9,9 +9,10 @@ import { failuresOf, type Objection, type Review, type Trial } from '../trials/t
 import type { FixChange } from './result.ts';
 import { confirmSetting, settingGoals } from './settings.ts';
 
-/** Whether the change was made for the cause of this failure. */
+/** Whether the change was made for a cause that fits this failure. */
 export function addresses({ proposals }: MadeChange, { cause }: Finding): boolean {
-  return cause !== undefined && proposals.some((one) => answersCause(one, cause.id));
+  const fitting = cause ? [cause, ...(cause.alternatives ?? [])] : [];
+  return fitting.some(({ id }) => proposals.some((one) => answersCause(one, id)));
 }
 
 export interface ChangeEvidence {

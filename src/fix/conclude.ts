@@ -32,6 +32,7 @@ export function conclude(evidence: FixEvidence): FixResult {
   const reviews = [...evidence.reviews, ...changes];
   const objections = reviews.flatMap((one) => one.objections ?? []);
   const isVerified = hasPassed && objections.length === 0;
+  const refutedBy = refutingChecks(evidence);
   const left = leftFindings(evidence);
   const verdicts = objections.map(({ verdict }) => verdict);
   if (left.some(({ severity }) => severity === 'error')) verdicts.push('fail');
@@ -43,6 +44,7 @@ export function conclude(evidence: FixEvidence): FixResult {
       ...patch,
       isVerified,
       isHarmful: objections.some(({ isHarm }) => isHarm),
+      ...(refutedBy.length > 0 && { refutedBy }),
       isWritten: false,
     },
     cure: cure && { ...cure, isVerified: isVerified && cure.diff === patch?.diff },
@@ -55,6 +57,17 @@ export function conclude(evidence: FixEvidence): FixResult {
     runs: trials.map(runOf),
     notes: [...new Set([...reviews.flatMap((one) => one.notes ?? []), ...limitsOf(evidence)])],
   };
+}
+
+/** Another cause of the same check's failure refutes a cure too, and the failure of another check does not. */
+function refutingChecks({ earlier, last, changes }: FixEvidence): readonly string[] {
+  const meant = earlier
+    .flatMap(failuresOf)
+    .filter((one) => changes.some((made) => addresses(made, one)));
+  const again = (last ? failuresOf(last) : []).filter(({ id, cause }) =>
+    meant.some((one) => one.id === id || one.cause?.id === cause?.id),
+  );
+  return [...new Set(again.map(({ id }) => id))];
 }
 
 function limitsOf({ linted: { servers }, last }: FixEvidence): readonly string[] {

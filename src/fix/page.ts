@@ -7,7 +7,7 @@ import { beforeAndAfter, box, type Item } from '../report/html/overview-page.ts'
 import { assumptionTexts } from '../report/text/assumptions.ts';
 import { writeOverview } from '../stored/overview.ts';
 import type { FixPatch, FixResult } from './result.ts';
-import { changeFields, headline, isQualified } from './text.ts';
+import { changeFields, cureTitle, effectTexts, headline, isQualified, nextSteps } from './text.ts';
 
 export function writeFixPage(reportDir: string, result: FixResult): void {
   const { verdict, patch, cure, procedure } = result;
@@ -27,10 +27,11 @@ export function writeFixPage(reportDir: string, result: FixResult): void {
     result.left
       .filter(({ severity }) => (severity === 'error') === isError)
       .map((one) => ({ ...one, details: one.whyLeft ? [['not patched', one.whyLeft]] : [] }));
-  const migration = procedure && [
-    ...result.migrations.map(({ reason }) => reason),
-    { id: basename(procedure.path), link: basename(procedure.path), message: procedure.summary },
-  ];
+  const migration = procedure &&
+    !patch?.refutedBy && [
+      ...result.migrations.map(({ reason }) => reason),
+      { id: basename(procedure.path), link: basename(procedure.path), message: procedure.summary },
+    ];
   const lastRound = result.runs.findLast(({ name }) => name.startsWith('round-'));
   writeOverview(reportDir, {
     verdict,
@@ -38,13 +39,17 @@ export function writeFixPage(reportDir: string, result: FixResult): void {
     isQualified: isQualified(result),
     reason: headline(result),
     body: (runs) => [
-      box('Why', verdict === 'pass' ? 'inconclusive' : verdict, result.reasons),
+      box('Why', verdict === 'pass' ? 'inconclusive' : verdict, [
+        ...effectTexts(result),
+        ...result.reasons,
+      ]),
+      box('Next', 'plain', nextSteps(result)),
       box('Answer this first', 'inconclusive', questions),
-      box('Needs a migration where it already runs', 'inconclusive', migration ?? []),
+      box('Needs a migration where it already runs', 'inconclusive', migration || []),
       box('Errors left', 'fail', left(true)),
       box('Assumed', 'plain', assumptionTexts(result.assumes)),
       beforeAndAfter(runs, lastRound?.name),
-      box('Cure', 'plain', [
+      box(cureTitle(result), 'plain', [
         ...changes(true),
         ...(cure?.costs ?? []).map((cost) => `cost: ${cost}`),
       ]),
@@ -56,12 +61,20 @@ export function writeFixPage(reportDir: string, result: FixResult): void {
   });
 }
 
-function patchSection({ path, diff, isHarmful, isWritten, whyNotWritten }: FixPatch): Markup {
+function patchSection({
+  path,
+  diff,
+  isHarmful,
+  refutedBy,
+  isWritten,
+  whyNotWritten,
+}: FixPatch): Markup {
   const file = basename(path);
-  const use = isHarmful
-    ? 'does harm, and is only to be read'
-    : isWritten
-      ? 'has been applied to your files'
-      : html`is for <code>git apply</code> in the repository's root`;
+  const use =
+    isHarmful || refutedBy
+      ? `${isHarmful ? 'does harm' : 'did not end the failure'}, and is only to be read`
+      : isWritten
+        ? 'has been applied to your files'
+        : html`is for <code>git apply</code> in the repository's root`;
   return html`<h2>Patch</h2><p><a href="${file}">${file}</a> ${use}.${whyNotWritten ? ` It was not written: ${whyNotWritten}.` : ''}</p>${diffBlock({ diff, file })}`;
 }

@@ -100,6 +100,8 @@ export interface FixPatch {
   readonly isVerified: boolean;
   /** The patch was seen to break something that works without it. */
   readonly isHarmful: boolean;
+  /** Only for a refuted patch: the checks that it was made for, and that fail with it too. */
+  readonly refutedBy?: readonly string[];
   readonly isWritten: boolean;
   /** Why `--write` changed no file. */
   readonly whyNotWritten?: string;

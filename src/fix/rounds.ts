@@ -60,8 +60,12 @@ export async function runRounds(
 ): Promise<Rounds> {
   const earlier: Trial[] = [];
   let last = await run({ name: 'before', purpose: 'your files as they are' }, plans.original);
-  const extend = async (trial: Trial): Promise<boolean> =>
-    earlier.length < maxRounds && patch.extend(findingsOf(trial));
+  const extend = async (trial: Trial): Promise<boolean> => {
+    if (earlier.length >= maxRounds) return false;
+    for (const one of [trial, ...withNextCauses(trial, patch)])
+      if (await patch.extend(findingsOf(one))) return true;
+    return false;
+  };
   const upgrades: Trial[] = [];
   const extendPatch = async (upgrade: Trial): Promise<boolean> => {
     upgrades.push(upgrade);
@@ -127,6 +131,18 @@ async function reviewRound(
   for (const trial of earlier) reviews.push(await withSameFaults(trial, last, plans.patched, run));
   reviews.push(await ruleOutChance(earlier, plans.original, patch, run));
   return reviews;
+}
+
+/** The trial with each further cause of the failures that came again in spite of their remedy. */
+function withNextCauses(trial: Trial, { changes }: GrowingPatch): readonly Trial[] {
+  return failuresOf(trial)
+    .filter((failure) => changes.some((change) => addresses(change, failure)))
+    .flatMap((failure) =>
+      (failure.cause?.alternatives ?? []).map(({ id, explanation, fix }) => {
+        const next = { ...failure, cause: { id }, explanation: `A guess: ${explanation}`, fix };
+        return { ...trial, report: { ...trial.report, checks: [next] } };
+      }),
+    );
 }
 
 function findingsOf(trial: Trial): RunFindings {

@@ -1,8 +1,9 @@
 /** The last screen of `fix`. */
 
-import { relative, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { shellWord } from '../model/text/shell-word.ts';
 import { answerLabels } from '../report/answers/answers.ts';
+import { briefFile } from '../report/brief.ts';
 import { assumptionLines } from '../report/text/assumptions.ts';
 import { fixLines, placeText } from '../report/text/fix-text.ts';
 import { plural } from '../report/text/plural.ts';
@@ -26,7 +27,7 @@ export function fixResultLines(result: FixResult, userFolder = '.'): readonly Li
     only !== null && !only.includes(id) && severity !== 'error' && whyLeft === undefined;
   const context = [
     ...section('Answer this first', questions.flatMap(questionLines)),
-    ...section('Cure', [...changesOf(true), ...costs]),
+    ...section(cureTitle(result), [...changesOf(true), ...costs]),
     ...section(cure || !only ? 'Hardening' : 'Changes', changesOf(false)),
     ...section('Needs a migration where it already runs', migrationLines(result)),
     ...section(
@@ -47,7 +48,7 @@ export function fixResultLines(result: FixResult, userFolder = '.'): readonly Li
   const tone = isQualified(result) ? 'open' : verdictTones[verdict];
   const answer = [
     ...labelled(`${verdict.toUpperCase()}: `, headline(result), { tone }),
-    ...reasons.flatMap((reason) => labelled('  - ', reason)),
+    ...[...effectTexts(result), ...reasons].flatMap((reason) => labelled('  - ', reason)),
     ...assumptionLines(result.assumes).flatMap((line) => labelled('  - ', line)),
     ...(verdict === 'fail' && patch && left.some(isUnasked)
       ? ['  - a change that --only leaves out may be needed too; run fix without that flag']
@@ -58,7 +59,32 @@ export function fixResultLines(result: FixResult, userFolder = '.'): readonly Li
     ...inReadingOrder(verdict, answer, context),
     ...cureLines(result),
     ...(patch ? patchLines(patch, userFolder) : []),
+    ...nextSteps(result).flatMap((step) => labelled('next:  ', step)),
     ...(result.page ? [`page: ${result.page}`] : []),
+  ];
+}
+
+export function cureTitle({ patch }: FixResult): string {
+  return patch?.refutedBy || patch?.isHarmful ? 'Tried' : 'Cure';
+}
+
+/** What a refuted patch changed. */
+export function effectTexts({ patch, runs }: FixResult): readonly string[] {
+  const [before] = runs;
+  const after = runs.findLast(({ verdict }) => verdict === 'fail');
+  if (!patch?.refutedBy || !before || !after) return [];
+  return [
+    `writes lost: ${before.rpo} without the patch, ${after.rpo} with it`,
+    `write outage: ${before.rto} without the patch, ${after.rto} with it`,
+  ];
+}
+
+/** What to do about a failure that no remedy has ended. */
+export function nextSteps({ runs, left }: FixResult): readonly string[] {
+  const failed = runs.find(({ verdict }) => verdict === 'fail');
+  if (!failed || !left.some(({ source }) => source === 'cause')) return [];
+  return [
+    `read ${join(failed.reportDir, briefFile)}, edit your files, and judge the edit with fix --base HEAD`,
   ];
 }
 
@@ -88,12 +114,14 @@ export function headline({
   const rest = counts.length > 0 ? `; ${counts.join(' and ')} left` : '';
   if (patch === null) return `no patch${rest || ', and no finding'}`;
   if (patch.isHarmful) return 'the patch does harm; do not apply it';
+  if (patch.refutedBy)
+    return `not cured: with the patch, the run still fails ${patch.refutedBy.join(', ')}`;
   const needsMigration = migrations.length > 0;
   const verified = needsMigration ? 'verified on a fresh install' : 'verified';
   const state = patch.isVerified ? verified : 'which is not verified';
   const passes = runs.length === 0 ? 'lint finds no error with' : 'the plan passes with';
   const lead = verdict === 'pass' && !patch.isVerified ? `${passes} ` : '';
-  return `${lead}a ${cure?.diff === patch.diff ? 'cure' : 'patch'} ${lead ? 'of' : 'with'} ${plural(changes.length, 'change')}, ${state}${needsMigration ? '; it needs a migration' : ''}${rest}`;
+  return `${lead}a ${cure?.diff === patch.diff && !left.some(({ source }) => source === 'cause') ? 'cure' : 'patch'} ${lead ? 'of' : 'with'} ${plural(changes.length, 'change')}, ${state}${needsMigration ? '; it needs a migration' : ''}${rest}`;
 }
 
 /** A question's later lines are to be pasted, so they are not wrapped. */
@@ -102,8 +130,8 @@ function questionLines(question: string): readonly Line[] {
   return [...labelled('  ', text), ...code.map((line) => `    ${line}`)];
 }
 
-function migrationLines({ migrations, procedure }: FixResult): readonly Line[] {
-  if (procedure === null) return [];
+function migrationLines({ migrations, procedure, patch }: FixResult): readonly Line[] {
+  if (procedure === null || patch?.refutedBy) return [];
   return [
     ...migrations.flatMap(({ reason }) => labelled('  - ', reason)),
     ...labelled('  ', procedure.summary),
@@ -112,7 +140,7 @@ function migrationLines({ migrations, procedure }: FixResult): readonly Line[] {
 }
 
 function cureLines({ cure, patch }: FixResult): readonly Line[] {
-  if (cure === null) return [];
+  if (cure === null || patch?.refutedBy) return [];
   if (cure.diff === patch?.diff)
     return [`cure:  ${cure.path} is the same as the patch, which has no hardening`];
   if (patch?.isWritten) return [];
@@ -193,10 +221,10 @@ function runLines(runs: readonly FixRun[]): readonly Line[] {
 }
 
 function patchLines(
-  { path, root, files, isHarmful, isWritten, whyNotWritten }: FixPatch,
+  { path, root, files, isHarmful, refutedBy, isWritten, whyNotWritten }: FixPatch,
   userFolder: string,
 ): readonly Line[] {
-  if (isHarmful) return [`patch, only to read: ${path}`];
+  if (isHarmful || refutedBy) return [`patch, only to read: ${path}`];
   if (isWritten) return [`patch: ${path}`, `written: ${files.join(', ')}`];
   // In a subfolder, git skips the files outside it without a word.
   const up = relative(userFolder, root);

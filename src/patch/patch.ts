@@ -4,7 +4,7 @@ import { canonicalJson } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { isInFiles, isShipped, type Plan } from '../model/plan.ts';
 import type { ReportedSettings } from '../model/setting-rules.ts';
-import { type Finding, isFailure } from '../model/verdict/finding.ts';
+import { type Finding, isFailure, isGuess } from '../model/verdict/finding.ts';
 import type { PatchReport } from '../model/verdict/fix.ts';
 import type { Redact } from '../redact/redact.ts';
 import type { Proposal } from '../remedy/remedy.ts';
@@ -57,6 +57,8 @@ export interface FailedRun {
   readonly where: Where;
   readonly checks: readonly Finding[];
   readonly reported?: readonly ReportedSettings[];
+  /** A second run follows, so the patch may try the remedy of a guess. */
+  readonly willBeTested?: boolean;
   readonly startedAtMs: number;
   readonly redact: Redact;
 }
@@ -92,13 +94,14 @@ export async function patchFor(
 
 async function patchIn(
   draft: Draft,
-  { plan, setup, checks, reported, startedAtMs, redact }: FailedRun,
+  { plan, setup, checks, reported, startedAtMs, redact, willBeTested }: FailedRun,
   lint: PatchLint,
 ): Promise<Patch | null> {
   const original = await draft.render();
   if (original === null) return null;
   const context = { selector: plan.setup.selector, mayLoseData: plan.assert.loss === 'any' };
-  const causes = [...new Set(checks.flatMap(({ cause }) => cause?.id ?? []))];
+  const sure = checks.filter((one) => willBeTested || !isGuess(one));
+  const causes = [...new Set(sure.flatMap(({ cause }) => cause?.id ?? []))];
   const causesOf = (one: Proposal): string[] => causes.filter((id) => answersCause(one, id));
   const made = await buildPatch({
     draft,
@@ -107,7 +110,7 @@ async function patchIn(
     ofLint: (objects) => lint.lintProposals(objects, context),
     ofRuns: (objects) =>
       runProposals(
-        { checks },
+        { checks: sure },
         factsOfServers({ objects, selector: setup.selector }, reported),
         plan.assert.outageBudgetMs,
       ),

@@ -2,7 +2,7 @@ import { unknownCause } from '../checker/causes/catalogue.ts';
 import { targetRoleText } from '../model/fault.ts';
 import type { Report } from '../model/report.ts';
 import { escapeControls } from '../model/text/printable.ts';
-import type { Diagnostic, Finding } from '../model/verdict/finding.ts';
+import { type Finding, isGuess } from '../model/verdict/finding.ts';
 import type { Fix, Place } from '../model/verdict/fix.ts';
 import { assertFields } from '../plan/assert-fields.ts';
 import { faultFields } from '../plan/fault-fields.ts';
@@ -11,7 +11,7 @@ import { decidedText } from './decided.ts';
 import { joinBlocks } from './markdown.ts';
 import { signedText, timelineRows } from './tables/timeline-rows.ts';
 import { checkIdsText } from './text/cause-lines.ts';
-import { withDiagnostics } from './text/diagnostics-text.ts';
+import { type Seen, withDiagnostics } from './text/diagnostics-text.ts';
 import { faultName } from './text/fault-text.ts';
 import { codeBlock, placeText, withFixes } from './text/fix-text.ts';
 import { stalledHostText } from './text/host-text.ts';
@@ -130,6 +130,7 @@ function faultLines({ faults }: Report, first: Finding | undefined): readonly st
     faults.find(({ verdict }) => verdict !== 'pass') ??
     faults[0];
   if (!fault) return ['No fault was injected.'];
+  if (first?.seen) return [];
   const { id, target } = fault;
   return [
     `Fault ${id}: ${faultName(fault)} of ${target.pod} (${targetRoleText(target)})`,
@@ -142,7 +143,7 @@ function faultLines({ faults }: Report, first: Finding | undefined): readonly st
 interface Failure {
   readonly text: string;
   readonly checks: readonly Finding[];
-  readonly diagnostics: readonly Diagnostic[];
+  readonly diagnostics: readonly Seen[];
   readonly fix?: Fix;
 }
 
@@ -153,7 +154,9 @@ function failureLines(
   const [check] = checks;
   if (!check) return [withoutEscapes(text)];
   const { verdict, observed, evidence, why } = check;
-  const seen = diagnostics.slice(0, 2).flatMap(({ kind, summary, lines }, at) => {
+  const events = diagnostics.flatMap(({ kind, lines }) => (kind === 'events' ? lines : []));
+  const said = diagnostics.filter(({ kind }) => kind !== 'events');
+  const seen = said.slice(0, 2).flatMap(({ kind, summary, lines }, at) => {
     const count = at === 0 ? quotes : Math.ceil(quotes / 3);
     // A log ends with its error, whereas other lists begin with the most important line.
     return [
@@ -166,13 +169,16 @@ function failureLines(
   return [
     title,
     ...[
+      ...events,
       ...seen,
       ...evidence
         .filter((line) => line !== observed)
-        .slice(0, seen.length > 0 ? 1 : Math.min(3, quotes / 2))
+        .slice(0, events.length + seen.length > 0 ? 1 : Math.min(3, quotes / 2))
         .map(withoutEscapes),
-      ...(why && why !== unknownCause ? [`Our guess: ${withoutEscapes(text)}`] : []),
-      ...(advice ? [`If so: ${advice}`] : []),
+      ...(why && why !== unknownCause
+        ? withoutEscapes(`Cause: ${text}`).split(/ (?=To decide, )/)
+        : []),
+      ...(advice ? [`${isGuess(check) ? 'If so' : 'Fix'}: ${advice}`] : []),
       ...(fix?.place ? [`At: ${placeText(fix.place)}`] : []),
     ].map((line) => `  ${line}`),
   ];

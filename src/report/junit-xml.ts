@@ -1,6 +1,6 @@
 import { type Report, standInCaveat } from '../model/report.ts';
 import type { Finding } from '../model/verdict/finding.ts';
-import { diagnosticLines } from './text/diagnostics-text.ts';
+import { diagnosticLines, seenOf } from './text/diagnostics-text.ts';
 import { injectedFaults } from './text/fault-text.ts';
 
 /**
@@ -67,7 +67,7 @@ function casesOf(findings: readonly Finding[], report?: Report): readonly TestCa
       // A client's fix names its options only in the code.
       ...(finding.client !== undefined && finding.fix?.snippet ? [finding.fix.snippet.text] : []),
       ...(report && result === 'failure' ? standInCaveat(report) : []),
-      ...diagnosticLines(finding.diagnostics),
+      ...diagnosticLines(seenOf(finding)),
       ...evidence,
     ];
     const subject = finding.client ?? finding.probe;

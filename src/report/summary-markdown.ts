@@ -4,7 +4,7 @@ import type { FaultRecord } from '../model/fault.ts';
 import { masteredShard, silentFromMs, targetRoleText } from '../model/fault.ts';
 import type { Report } from '../model/report.ts';
 import { manualLink } from '../model/text/manual-link.ts';
-import type { Diagnostic, Finding } from '../model/verdict/finding.ts';
+import type { Finding } from '../model/verdict/finding.ts';
 import type { Fix } from '../model/verdict/fix.ts';
 import { answersMarkdown, keyAnswers } from './answers/answers.ts';
 import { headline } from './answers/headline.ts';
@@ -24,7 +24,7 @@ import { sectionMarkdown } from './tables/section-markdown.ts';
 import { markdownTable } from './tables/tables.ts';
 import { signedText, sinceText, timelineRows } from './tables/timeline-rows.ts';
 import { repeatSuffix, reservationOfRun } from './text/badge.ts';
-import { diagnosticsMarkdown, withDiagnostics } from './text/diagnostics-text.ts';
+import { diagnosticsMarkdown, type Seen, withDiagnostics } from './text/diagnostics-text.ts';
 import { environmentText } from './text/environment-text.ts';
 import { faultName, modeName, outcomeName, shownPrediction } from './text/fault-text.ts';
 import { fixMarkdown, patchMarkdown, withFixes } from './text/fix-text.ts';
@@ -115,7 +115,7 @@ function causes(report: Report): string {
 interface ShownCause {
   readonly text: string;
   readonly checks: readonly Finding[];
-  readonly diagnostics: readonly Diagnostic[];
+  readonly diagnostics: readonly Seen[];
   readonly fix?: Fix;
 }
 

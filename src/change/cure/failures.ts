@@ -15,6 +15,7 @@ export function compareFailures(before: Trial, after: Trial): readonly CureFailu
   ): CureFailure => ({
     check: id,
     cause: cause?.id ?? null,
+    ...(cause?.toDecide && { toDecide: cause.toDecide }),
     message: headline ?? observed,
     state,
   });

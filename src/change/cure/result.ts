@@ -40,6 +40,8 @@ export interface CureFailure {
   readonly check: string;
   /** Null when the cause is unknown. */
   readonly cause: string | null;
+  /** Only where the cause is a guess: what would decide. */
+  readonly toDecide?: string;
   readonly message: string;
   /** `old` fails on both sides. `unchecked` failed in the base, and has not passed since. */
   readonly state: 'old' | 'new' | 'gone' | 'unchecked';

@@ -54,8 +54,8 @@ function listsOf(result: CureResult) {
     ),
     Warnings: warnings,
     Failures: failures.map(
-      ({ check, cause, message, state }) =>
-        `${states[state]}: ${check} (${cause ?? 'cause unknown'}): ${message}`,
+      ({ check, cause, toDecide, message, state }) =>
+        `${states[state]}: ${check} (${cause ?? 'cause unknown'}${toDecide ? ', a guess' : ''}): ${message}`,
     ),
     'What changed': differenceTexts(result.differences),
     Runs: runs.map(

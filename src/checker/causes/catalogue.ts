@@ -1,5 +1,6 @@
 import type { Diagnostic, Finding } from '../../model/verdict/finding.ts';
-import { howToAllow } from '../data/allowed-loss.ts';
+import type { Fix } from '../../model/verdict/fix.ts';
+import type { Symptom } from '../../model/verdict/symptom.ts';
 import { repeatedErrorText } from '../diagnostics/repeated-errors.ts';
 import { fixOf } from '../fixes/fix.ts';
 import { type Cause, symptomsOfKind } from './cause.ts';
@@ -7,8 +8,9 @@ import type { CauseContext } from './context.ts';
 import { dataLossCauses, isOfLostData } from './data/data-loss.ts';
 import { diskCauses } from './data/disk.ts';
 import { duplicateCauses } from './data/duplicates.ts';
+import { causesOfLoss } from './data/loss-causes.ts';
 import { restoreCauses } from './data/restore.ts';
-import { restartedAsMaster, returnedDuringElection, writeLossCauses } from './data/write-loss.ts';
+import { writeLossCauses } from './data/write-loss.ts';
 import { crashBehind } from './lifecycle/crashes.ts';
 import { formingCauses } from './lifecycle/forming.ts';
 import { missingRestartCauses } from './lifecycle/missing-restart.ts';
@@ -33,7 +35,7 @@ import { securityAndMetricsCauses } from './topology/security-and-metrics.ts';
 import { sentinelCauses } from './topology/sentinels.ts';
 import { twoPodCauses } from './topology/two-pods.ts';
 
-/** The first match wins, so a root cause comes before its consequences. */
+/** Of the entries with `matches`, the first match wins, so a root cause comes before its consequences. */
 const entries = [
   stoppedWithoutDns,
   policyBlocksJob,
@@ -42,7 +44,6 @@ const entries = [
   ...restoreCauses,
   passwordChangedInRollout,
   ...orderedStartCauses,
-  returnedDuringElection,
   ...twoPodCauses,
   ...scaleInCauses,
   ...addressCauses,
@@ -51,7 +52,6 @@ const entries = [
   ...promotionCauses,
   ...reachabilityCauses,
   ...replicationCauses,
-  restartedAsMaster,
   ...sentinelCauses,
   ...formingCauses,
   ...missingRestartCauses,
@@ -72,32 +72,76 @@ const entries = [
 
 export type CauseId = (typeof entries)[number]['id'];
 
-/** Every known cause, in the order in which they are tried. */
+/** Every known cause. */
 export const causes: readonly (Cause & { readonly id: CauseId })[] = entries;
 
 /** The `why` of a failure that matches no entry. Its `observed` says what was seen. */
 export const unknownCause = 'The cause is unknown';
 
-/** Adds to a failed finding the first cause whose evidence is there, and its fix. */
-export function withCause(finding: Finding, context: CauseContext): Finding {
-  const candidates = causes.filter(({ checks }) => checks.includes(finding.id));
-  if (finding.verdict !== 'fail' || candidates.length === 0) return finding;
-  const isLoss = !context.allowsAnyLoss && isOfLostData(finding.symptoms ?? [], context);
-  const choice = isLoss ? `; ${howToAllow}` : '';
-  for (const { id, explanation, matches, fix: general, narrow } of candidates) {
-    const match = matches(finding.symptoms ?? [], context);
-    if (match === false) continue;
-    const advice = narrow?.(context, general, finding.symptoms ?? []) ?? general;
-    const [down] = symptomsOfKind(finding.symptoms ?? [], 'workload-down');
-    const [lost] = symptomsOfKind(finding.symptoms ?? [], 'route-lost');
-    const place = advice.place ?? lost?.place ?? context.blocking?.place ?? down?.place;
-    const fix = { ...fixOf(advice, context), ...(place && { place }) };
-    const text = (match === true ? explanation : `${explanation}. ${match}`) + choice;
-    return { ...finding, cause: { id }, why: `${text}. ${fix.summary}`, explanation: text, fix };
+interface Fit {
+  readonly cause: Cause;
+  readonly detail: string | null;
+}
+
+/** A rule that matches a loss names something other than a change of master, such as a restore. */
+function fittingCauses(
+  check: Finding['id'],
+  symptoms: readonly Symptom[],
+  context: CauseContext,
+): readonly Fit[] {
+  const candidates = causes.filter(({ checks }) => checks.includes(check));
+  const ofRules = candidates.flatMap((cause) => {
+    const match = cause.matches?.(symptoms, context) ?? false;
+    return match === false ? [] : { cause, detail: match === true ? null : match };
+  });
+  const ofLoss = causesOfLoss(symptoms, context)
+    .flatMap((id) => candidates.filter((cause) => cause.id === id))
+    .map((cause) => ({ cause, detail: cause.detail?.(context) ?? null }));
+  return [...ofRules, ...ofLoss];
+}
+
+function fixFor({ fix, narrow }: Cause, symptoms: readonly Symptom[], context: CauseContext): Fix {
+  const advice = narrow?.(context, fix, symptoms) ?? fix;
+  const [down] = symptomsOfKind(symptoms, 'workload-down');
+  const [lost] = symptomsOfKind(symptoms, 'route-lost');
+  const place = advice.place ?? lost?.place ?? context.blocking?.place ?? down?.place;
+  return { ...fixOf(advice, context), ...(place && { place }) };
+}
+
+/** Adds to a failed finding its cause and fix, and the other causes whose remedies `fix` may try. */
+export function withCause(given: Finding, context: CauseContext): Finding {
+  const { id, verdict, symptoms = [] } = given;
+  if (verdict !== 'fail' || !causes.some(({ checks }) => checks.includes(id))) return given;
+  const isLoss = !context.allowsAnyLoss && isOfLostData(symptoms, context);
+  const finding = isLoss ? { ...given, failsForLoss: true as const } : given;
+  const [first, ...others] = fittingCauses(id, symptoms, context);
+  if (!first) {
+    const logged = repeatedErrorText(context.repeats ?? []);
+    const observed = finding.observed + (logged === null ? '' : `; ${logged}`);
+    return { ...finding, observed, why: unknownCause };
   }
-  const logged = repeatedErrorText(context.repeats ?? []);
-  const observed = finding.observed + (logged === null ? '' : `; ${logged}`) + choice;
-  return { ...finding, observed, why: unknownCause };
+  const { cause, detail } = first;
+  const fix = fixFor(cause, symptoms, context);
+  const toDecide = 'toDecide' in cause ? cause.toDecide : cause.doubt?.(context);
+  const said = detail ? `${cause.explanation}. ${detail}` : cause.explanation;
+  // Every output shows this text, so none can state a guess as a fact.
+  const explanation = toDecide ? `A guess: ${said}. To decide, ${toDecide}` : said;
+  const alternatives = others.flatMap(({ cause: other }) => {
+    const { summary, remedy } = fixFor(other, symptoms, context);
+    const isNew = remedy && remedy.id !== fix.remedy?.id;
+    return isNew ? { id: other.id, explanation: other.explanation, fix: { summary, remedy } } : [];
+  });
+  return {
+    ...finding,
+    cause: {
+      id: cause.id,
+      ...(toDecide ? { confidence: 'guess', toDecide } : { confidence: 'shown' }),
+      ...(alternatives.length > 0 && { alternatives }),
+    },
+    why: `${explanation}. ${fix.summary}`,
+    explanation,
+    fix,
+  };
 }
 
 /** What the failure's cause has seen. It stays when a later step makes the finding inconclusive. */
@@ -106,10 +150,7 @@ export function evidenceOfCause(
   context: CauseContext,
 ): readonly Diagnostic[] {
   if (verdict !== 'fail') return [];
-  const cause = causes.find(
-    ({ checks, matches }) => checks.includes(id) && matches(symptoms, context) !== false,
-  );
-  return cause?.seen?.(context, symptoms) ?? [];
+  return fittingCauses(id, symptoms, context)[0]?.cause.seen?.(context, symptoms) ?? [];
 }
 
 /** Gives a failure the cause of the failure from which it follows, so that it is reported once. */

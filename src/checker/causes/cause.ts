@@ -4,19 +4,38 @@ import type { Advice } from '../fixes/advice.ts';
 import type { CauseContext } from './context.ts';
 
 /** One entry of the catalogue. Texts have no final period. */
-export interface Cause {
+export type Cause = CauseBody & (Shown | Guess);
+
+/** The evidence shows the defect that the fix corrects. */
+interface Shown {
+  /** That evidence, in words. */
+  readonly shownBy: string;
+  /** For a run with only a part of that evidence: what would decide. The cause is then a guess. */
+  doubt?(context: CauseContext): string | null;
+}
+
+/** Another defect could leave the same evidence. */
+interface Guess {
+  readonly suggestedBy: string;
+  /** Completes "To decide, …". */
+  readonly toDecide: string;
+}
+
+interface CauseBody {
   /** Kebab-case. Reports store the id, so it never changes. */
   readonly id: string;
   /** The checks whose failure this cause can explain. */
   readonly checks: readonly CheckId[];
-  /** The evidence that `matches` requires, in words, for the docs. */
-  readonly evidence: string;
   /** What went wrong, claiming no more than the evidence shows. */
   readonly explanation: string;
   /** Replaces the failed check's headline, where that would name only a consequence. */
   readonly headline?: string;
-  /** Whether the evidence is there. A string is a match too: a sentence with this run's details. */
-  matches(symptoms: readonly Symptom[], context: CauseContext): boolean | string;
+  /**
+   * Whether the evidence is there. A string is a match too: a sentence with this run's details.
+   * Left out for a cause that `causesOfLoss` chooses, whose sentence is its `detail`.
+   */
+  matches?: Matcher;
+  detail?(context: CauseContext): string | null;
   /** The evidence of a match that no pod's state shows. It leads the finding's diagnostics. */
   seen?(context: CauseContext, symptoms: readonly Symptom[]): readonly Diagnostic[];
   /** What to change, whatever else the evidence says. The docs and `explain` show it. */
@@ -24,6 +43,8 @@ export interface Cause {
   /** The fix without the remedies that this run's evidence rules out; null when it rules out none. */
   narrow?(context: CauseContext, fix: Advice, symptoms: readonly Symptom[]): Advice | null;
 }
+
+export type Matcher = (symptoms: readonly Symptom[], context: CauseContext) => boolean | string;
 
 /** The checks that fail when Redis does not serve the app, whatever the reason. */
 export const checksOfService = [
@@ -55,12 +76,12 @@ export function has(symptoms: readonly Symptom[], ...kinds: readonly Symptom['ki
 }
 
 /** Matches any symptom of these kinds. */
-export function anySymptom(...kinds: readonly Symptom['kind'][]): Cause['matches'] {
+export function anySymptom(...kinds: readonly Symptom['kind'][]): Matcher {
   return (symptoms) => has(symptoms, ...kinds);
 }
 
 /** Matches the first symptom, which is the one that the finding reports. */
-export function firstSymptom(kind: Symptom['kind']): Cause['matches'] {
+export function firstSymptom(kind: Symptom['kind']): Matcher {
   return ([symptom]) => symptom?.kind === kind;
 }
 

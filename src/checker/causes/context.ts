@@ -1,7 +1,6 @@
-import type { Span } from '../../model/duration.ts';
 import type { BlockingWorkload } from '../../model/event/lifecycle.ts';
 import type { RunEvent } from '../../model/event.ts';
-import { type FaultRecord, masteredShards } from '../../model/fault.ts';
+import { masteredShards } from '../../model/fault.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { CountedError, Diagnosis, RepeatedError } from '../../model/verdict/diagnosis.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
@@ -22,15 +21,17 @@ import {
   killedAfterGrace,
   killedWhileLoading,
 } from '../availability/terminations.ts';
-import { hasTakenOver, isHandedOver } from '../availability/timeline.ts';
+import { hasTakenOver, type Moments } from '../availability/timeline.ts';
 import { allowsAnyLoss } from '../data/allowed-loss.ts';
 import { diagnose } from '../diagnostics/diagnose.ts';
+import { type Loss, type LossEvidence, traceLoss } from '../diagnostics/loss.ts';
 import { type FixContext, fixContext } from '../fixes/fix.ts';
 import { type PromotedDifference, promotedDifferences } from '../profile/replica-differences.ts';
 import {
   concurrentFaults,
   during,
   type IndexedFault,
+  isOwnApp,
   ofKind,
   type RunIndex,
   worldAt,
@@ -41,7 +42,6 @@ import {
   type Persistence,
   persistenceOf,
   racedLastSave,
-  restartedFromDisk,
 } from './data/persistence.ts';
 import { type RestoreFacts, restoreFactsOf } from './data/restore-facts.ts';
 import { diagnosisFor } from './service/diagnosis.ts';
@@ -61,14 +61,12 @@ export interface CauseContext extends FixContext {
   /** The state before the first of the faults that were in force together, and the events since. */
   readonly before?: WorldState;
   readonly events?: readonly RunEvent[];
-  /** When more servers than expected reported the master role. */
-  readonly twoMasters: readonly Span[];
-  /** For each killed master that was then one of two: from its return until only one was left. */
-  readonly returns?: readonly (Span & NonNullable<FaultRecord['return']>)[];
-  /** From each promotion that happened while the old master still ran, to that master's exit. */
-  readonly handovers: readonly Span[];
-  /** When each master that a fault hit had stopped or been replaced, µs since run start. */
-  readonly masterEndsUs: readonly number[];
+  /** The events of the loss, for a check that failed for one. */
+  readonly loss?: Loss | null;
+  /** The moments of every victim of the run. */
+  readonly failovers?: readonly Moments[];
+  /** The load found its master through the Sentinels or the cluster. */
+  readonly followsFailover?: boolean;
   /** From the victim's exit until it was first suspected, ms; null when either was not seen. */
   readonly detectionMs: number | null;
   /** The outage budget that the plan sets, ms; null when the budget is predicted. */
@@ -98,8 +96,6 @@ export interface CauseContext extends FixContext {
   readonly unfenced: boolean;
   /** How the replicas that this fault promoted differed from their masters. */
   readonly promotedDifferences: readonly PromotedDifference[];
-  /** The data after the fault comes from a server's files, and not from a replica that kept running. */
-  readonly restartedFromDisk: boolean;
   readonly persistence: Persistence | null;
   readonly disk?: DiskFacts | null;
   readonly restore?: RestoreFacts | null;
@@ -131,6 +127,7 @@ interface Sources {
   readonly account: FaultAccount | undefined;
   readonly perFault: readonly FaultAccount[];
   readonly findings: readonly Finding[];
+  readonly losses?: LossEvidence;
 }
 
 /** Collects the context of one failed finding. */
@@ -166,15 +163,11 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     ),
     world: fault?.after ?? run.faults[0]?.before ?? worldAt(run.events, run.endUs),
     ...(first && { before: first.before, events: during(run.events, first) }),
-    twoMasters: withTwoMasters(parts),
-    // A check of the whole run may show the loss of any fault.
-    returns: (finding.faultId && account ? [account] : perFault).flatMap(returnsOf),
-    handovers: all
-      .filter(({ moments }) => isHandedOver(moments))
-      .map(({ moments }) => ({ fromUs: moments.promotedUs ?? 0, toUs: moments.stoppedUs ?? 0 })),
-    masterEndsUs: all.flatMap(({ moments }) =>
-      [moments.stoppedUs, moments.promotedUs].filter((us) => us !== null),
-    ),
+    failovers: all.map(({ moments }) => moments),
+    followsFailover:
+      ofFix.topologyVariant !== null &&
+      isOwnApp(run) &&
+      !ofKind(run.events, 'service-clients').some(({ service }) => service),
     detectionMs:
       stoppedUs === null || suspectedUs === null ? null : (suspectedUs - stoppedUs) / 1000,
     wiped: wiped !== undefined,
@@ -198,7 +191,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
         isProxy || (service !== undefined && service === ofFix.declared?.proxy?.service),
     ),
     unfenced: snapshots.some(({ fencedAfterMs }) => fencedAfterMs === null),
-    restartedFromDisk: account !== undefined && restartedFromDisk(account),
+    loss: lossBehind(finding, sources),
     persistence: account ? persistenceOf(run, account) : null,
     restore: fault && restoreFactsOf(run, fault),
     disk: fault && diskFactsOf(run, fault),
@@ -289,19 +282,29 @@ export function foreignAddresses(world: WorldState): readonly string[] {
     .map(({ ip }) => ip);
 }
 
-function withTwoMasters(parts: FaultAccount['recovery']['parts']): readonly Span[] {
-  return parts.filter(({ violations }) =>
-    violations.some(({ violation }) => violation.kind === 'too-many-masters'),
+/** The loss for which a check failed. */
+function lossBehind(
+  finding: Finding,
+  { run, account, perFault, findings, losses }: Sources,
+): Loss | null {
+  const { id, symptoms = [], faultId, client } = finding;
+  const isOfAddress = symptoms[0]?.kind === 'wrote-to-old-master';
+  if (!losses || !account || !(isOfAddress || lossChecks.includes(id))) return null;
+  const emptiedIn = (one: FaultAccount) =>
+    one.victims.find(({ record }) => record.mode === 'wiped');
+  const blamed = [account, ...(faultId ? [] : perFault)].find(emptiedIn) ?? account;
+  const emptied = emptiedIn(blamed)?.target.pod;
+  const evidence = client ? { ...losses, writes: [] } : losses;
+  const all = [finding, ...findings.filter((one) => one.client === client)].flatMap(
+    (one) => one.symptoms ?? [],
   );
+  const loss = traceLoss(run, evidence, blamed.fault, all, emptied);
+  return faultId && loss?.fault.endUs !== account.fault.endUs ? null : loss;
 }
 
-function returnsOf({
-  fault,
-  victims,
-  recovery,
-}: FaultAccount): NonNullable<CauseContext['returns']> {
-  const returned = victims[0]?.record.return;
-  if (!returned) return [];
-  const fromUs = fault.beginUs + returned.afterMs * 1000;
-  return withTwoMasters(recovery.parts).map(({ toUs }) => ({ ...returned, fromUs, toUs }));
-}
+const lossChecks: readonly Finding['id'][] = [
+  'counter-continuity',
+  'linearizable',
+  'jobs-processed',
+  'data-kept',
+];

@@ -55,6 +55,14 @@ export function without(
 export const findWhatStops =
   "Find what stops them: see the pods' Events and logs, and any operator, sidecar or script that sends a signal";
 
+/** An exit code does not say who stopped a container, but an Event of the kubelet does. */
+export function whoStopped({ diagnosis }: CauseContext): string | null {
+  const events = diagnosis.exits.flatMap(({ warnings }) => warnings);
+  return events.some((text) => /^(Unhealthy: (Liveness|Startup)|FailedPostStartHook)/.test(text))
+    ? null
+    : "read what the pod's containers logged before the exit";
+}
+
 /** Whether the servers that would read one of `recordedSettings` are known to leave it at its default. */
 export function lacksSetting({ servers = [] }: CauseContext, name: string): boolean {
   const readers = servers.filter(

@@ -146,7 +146,7 @@ function judgeEndpoint(
     const text = `${who} at ${address}: ${lost.text} after ${term.pod} had taken over; such writes are lost`;
     const id = stays ? 'single-master' : 'endpoint-follows-master';
     if (!lost.sure) return result(id, 'inconclusive', text);
-    return result(id, 'fail', text, [{ kind: 'wrote-to-old-master', stays }]);
+    return result(id, 'fail', text, [{ kind: 'wrote-to-old-master', stays, ...lost.last }]);
   }
   const id = 'endpoint-follows-master';
   if (healthyFromUs === null)
@@ -194,6 +194,7 @@ function judgeEndpoint(
  * it.
  */
 interface StaleWrites {
+  readonly last: { readonly runId: string | null; readonly atUs: number };
   readonly text: string;
   readonly sure: boolean;
 }
@@ -222,6 +223,7 @@ function writesToOldMaster(
   const toTheEnd = last.atUs > (demoted.get(last.server ?? '') ?? fault.endUs) - clockSlackUs;
   return {
     text: `${pod} acknowledged writes for ${formatMs(ms)} from ${momentText(fromUs)} on`,
+    last: { runId: last.server, atUs: last.atUs },
     sure: stays || toTheEnd || ms - stalledMs(run, fromUs, last.atUs) > limitMs,
   };
 }

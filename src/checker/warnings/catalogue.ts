@@ -247,6 +247,14 @@ const entries = {
       at: [],
     },
   },
+  'replica-left-behind': {
+    summary:
+      'a known cause kept a running replica from the new master for over 10 s, although no check failed; the message has the cause',
+    fix: {
+      summary: 'Remove the cause, because a second failure in that time may find no replica',
+      at: [],
+    },
+  },
   'evicting-before-fault': {
     summary: 'keys of the data set are missing, and their master was evicting before the fault',
     detect: evictionBeforeFault,

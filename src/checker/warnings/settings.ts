@@ -30,7 +30,12 @@ export const saidBy: Readonly<Partial<Record<RunRuleId, readonly string[]>>> = {
   'quorum-needs-every-sentinel': ['sentinel-quorum-lost', 'sentinels-below-quorum'],
   'slow-failure-detection': ['slow-failure-detection'],
   'no-write-fence': ['old-master-not-fenced', 'writes-to-old-master'],
-  'start-ignores-sentinels': ['old-master-not-demoted', 'master-restarted-empty'],
+  'start-ignores-sentinels': [
+    'old-master-not-demoted',
+    'master-restarted-empty',
+    'restarted-as-master',
+    'returned-during-election',
+  ],
   'handover-without-pause': ['handover-without-write-pause'],
   'discovery-hides-survivor': ['stale-pod-bootstraps'],
   'no-room-for-fork': ofMemory,

@@ -30,8 +30,11 @@ interface RepeatedErrorsEvent {
 /** The decisive lines of a container's log, the oldest first, without secrets. */
 interface LogExcerptEvent {
   readonly kind: 'log-excerpt';
-  /** `exit`: why it ended or is not ready. `sync`: failed syncs since the fault. */
-  readonly about: 'exit' | 'sync';
+  /**
+   * `exit`: why it ended or is not ready. `sync`: failed syncs since the fault.
+   * `other-exit`: its last lines when another container of the pod exited, at the event's time.
+   */
+  readonly about: 'exit' | 'sync' | 'other-exit';
   readonly pod: string;
   readonly uid: string;
   readonly container: string;

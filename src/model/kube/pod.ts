@@ -78,6 +78,22 @@ export function restartedContainer(
   );
 }
 
+/** The containers that have exited between two states of a pod. An init container's success is no exit. */
+export function exitsSince(
+  before: PodState | undefined,
+  now: PodState,
+): readonly { readonly container: string; readonly exitCode: number }[] {
+  const count = ({ state, restarts, lastExit }: ContainerState): number =>
+    restarts + Number(state === 'terminated' || (state === 'waiting' && lastExit !== null));
+  return now.containers.flatMap((one) => {
+    const earlier = before?.containers.find(({ name }) => name === one.name);
+    const exitCode = one.exitCode ?? one.lastExit?.exitCode;
+    const isDone = one.state === 'terminated' && one.ready;
+    if (!earlier || count(one) <= count(earlier) || exitCode === undefined || isDone) return [];
+    return { container: one.name, exitCode };
+  });
+}
+
 /** How often the kubelet has run a container's liveness probe, over all its restarts. */
 export interface LivenessCount {
   /** The pod's uid. */

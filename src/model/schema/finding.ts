@@ -43,6 +43,12 @@ export const finding = object('What one check found', {
   observed: text('What was seen'),
   headline: optional(text('For a failed check: what broke, in a few words')),
   evidence: list(text('A line that a person can verify'), 'Evidence, the newest or worst first'),
+  seen: optional(
+    list(
+      text('An event with its time since the fault, or a log line below one'),
+      'For a failed check of Redis itself: what happened, in order',
+    ),
+  ),
   diagnostics: optional(
     list(
       diagnostic,
@@ -64,6 +70,20 @@ export const finding = object('What one check found', {
   cause: optional(
     object('For a failed check: its cause; left out when it is unknown', {
       id: text('Stable id of the cause, as listed in docs/causes.md'),
+      confidence: optional(
+        oneOf(['shown', 'guess'], 'Whether the evidence shows the cause, or merely fits it'),
+      ),
+      toDecide: optional(text('For a guess: what would decide')),
+      alternatives: optional(
+        list(
+          object('A further cause that fits', {
+            id: text('Its id'),
+            explanation: text('Its meaning'),
+            fix,
+          }),
+          'The causes whose remedies fix tries if that of this one fails',
+        ),
+      ),
     }),
   ),
   why: optional(text('For a failed check: the known cause that it matches')),
@@ -85,6 +105,7 @@ export const finding = object('What one check found', {
       'Data is missing although the check did not fail. allowed: by --loss any or the claims; unexplained: the evidence does not tell what removed it',
     ),
   ),
+  failsForLoss: optional(flag('Failed for lost data, which --loss any would accept')),
   neededBudgetMs: optional(
     number('For an outage that ended but exceeded its budget: the least budget that it fits, ms'),
   ),

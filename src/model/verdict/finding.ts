@@ -51,6 +51,10 @@ export function isStalled({ doubt, starved }: Finding): boolean {
   return doubt === 'stall' || starved === true;
 }
 
+export function isGuess({ cause }: Pick<Finding, 'cause'>): boolean {
+  return cause?.confidence === 'guess';
+}
+
 /** Whether the finding failed, and neither a claim nor the plan expects that. */
 export function isFailure({ verdict, expectedRed }: Finding): boolean {
   return verdict === 'fail' && !expectedRed;

@@ -122,6 +122,9 @@ interface ClientSymptom {
    */
   readonly kind: 'wrote-to-old-master' | 'routed-to-non-master';
   readonly stays: boolean;
+  /** The replaced master, and its last such write in µs since run start. */
+  readonly runId?: string | null;
+  readonly atUs?: number;
 }
 
 /** Servers that the fault did not target, or only slowed, were stopped from outside. */

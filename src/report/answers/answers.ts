@@ -1,3 +1,4 @@
+import { howToAllow } from '../../checker/data/allowed-loss.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { FaultRecord } from '../../model/fault.ts';
@@ -5,7 +6,7 @@ import { masteredShard, silentFromMs } from '../../model/fault.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { faultClasses } from '../../model/schema/names.ts';
-import { isStalled } from '../../model/verdict/finding.ts';
+import { isFailure, isStalled } from '../../model/verdict/finding.ts';
 import { untimedCaveat } from '../attempts.ts';
 import { type Comparison, type FigureChange, isCompared } from '../compare/compare.ts';
 import { meaningCaveat } from '../compare/comparison-text.ts';
@@ -73,6 +74,10 @@ export function answers(report: Report, lastTime: Comparison | null): readonly A
     caveat === null
       ? one
       : { ...one, more: `${one.more}; ${caveat}`, tone: one.tone === 'bad' ? 'bad' : 'open' };
+  const lost = ofLoad(writesLost(report));
+  const choice = report.checks.some((one) => isFailure(one) && one.failsForLoss)
+    ? `; ${howToAllow}`
+    : '';
   return [
     { topic: 'verdict', label: answerLabels.verdict, ...verdict, more },
     { topic: 'target', label: answerLabels.target, ...faultTargets(injected) },
@@ -83,7 +88,7 @@ export function answers(report: Report, lastTime: Comparison | null): readonly A
     ...(app && !(client && app.answer === notMeasuredText)
       ? [{ topic: 'app', label: answerLabels.app, ...app } as const]
       : []),
-    { topic: 'losses', label: answerLabels.losses, ...ofLoad(writesLost(report)) },
+    { topic: 'losses', label: answerLabels.losses, ...lost, more: lost.more + choice },
     ...consumerPause(report),
     ...(address ? [{ topic: 'address', label: answerLabels.address, ...address } as const] : []),
     ...(trend ? [{ topic: 'trend', label: answerLabels.trend, ...trend } as const] : []),

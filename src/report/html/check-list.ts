@@ -1,7 +1,7 @@
 import type { Finding } from '../../model/verdict/finding.ts';
 import { includesSubject } from '../../model/verdict/subject.ts';
 import { mergeEqual } from '../equal-findings.ts';
-import { diagnosticLines } from '../text/diagnostics-text.ts';
+import { diagnosticLines, seenOf } from '../text/diagnostics-text.ts';
 import { adjustmentLines } from '../text/warning-text.ts';
 import { html, type Markup, nothing } from './markup.ts';
 import { foldedSection } from './section.ts';
@@ -135,9 +135,7 @@ function row(finding: Finding, anchor: string, fault: string | null): Markup {
   const mark = expectedRed
     ? `expected failure (${asPlanned ? 'planned' : 'not claimed'})`
     : marks[verdict];
-  const lines = [...evidence, ...diagnosticLines(finding.diagnostics)].map(
-    (line) => html`${line}\n`,
-  );
+  const lines = [...evidence, ...diagnosticLines(seenOf(finding))].map((line) => html`${line}\n`);
   const changes = adjustmentLines(finding).map(
     (line) => html`<br><span class="dim">${line}</span>`,
   );

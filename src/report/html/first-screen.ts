@@ -102,7 +102,7 @@ export function causes(report: Report, folder?: string): Markup {
       place === 0 || boxes.length === 0
         ? boxes
         : html`<details class="fix"><summary>What was seen</summary>${boxes}</details>`;
-    return html`<li>${text}${ids}${fixBox(fix, fix === firstFix ? 'open' : 'folded')}${seen}</li>`;
+    return html`<li>${text}${ids}${seen}${fixBox(fix, fix === firstFix ? 'open' : 'folded')}</li>`;
   });
   const more = all.length > maxCauses ? html`<li>and ${all.length - maxCauses} more</li>` : nothing;
   const others =

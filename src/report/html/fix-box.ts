@@ -1,5 +1,12 @@
 import type { Fix, PatchReport } from '../../model/verdict/fix.ts';
-import { diffLines, noSnippet, patchOutlook, patchTitle, placeText } from '../text/fix-text.ts';
+import {
+  diffLines,
+  isRefuted,
+  noSnippet,
+  patchOutlook,
+  patchTitle,
+  placeText,
+} from '../text/fix-text.ts';
 import { html, type Markup, nothing } from './markup.ts';
 
 /** A fix below its cause or warning. A folded snippet leaves room on the first screen. */
@@ -23,7 +30,10 @@ const diffTones: Readonly<Record<string, string>> = { '+': 'pass', '-': 'fail' }
 
 /** fix.patch: what to expect of it, and its diff. */
 export function patchBox(patch: PatchReport): Markup {
-  const sentence = html`<p><b>${patchTitle(patch)}:</b> <code>${patch.file}</code> in the report folder, for <code>git apply</code> in the repository's root. ${patchOutlook(patch)}</p>`;
+  const use = isRefuted(patch)
+    ? 'only to read'
+    : html`for <code>git apply</code> in the repository's root`;
+  const sentence = html`<p><b>${patchTitle(patch)}:</b> <code>${patch.file}</code> in the report folder, ${use}. ${patchOutlook(patch)}</p>`;
   if (!patch.diff) return sentence;
   return html`${sentence}<details class="fix"><summary>Diff of ${patch.files.join(', ')}</summary>${diffBlock(patch)}</details>`;
 }

@@ -39,7 +39,11 @@ export function cellText(all: readonly MatrixRun[]): CellText {
     count('error') > 0 ? plural(count('error'), 'error') : [],
   ];
   const worst = (['fail', 'error', 'inconclusive'] as const).find((one) => count(one) > 0);
-  const [first, ...others] = distinct(runs.flatMap(({ failures }) => failures));
+  const [first, ...others] = distinct(
+    runs.flatMap(({ failures, guesses }) =>
+      failures.map((id) => (guesses?.includes(id) ? `${id} (a guess)` : id)),
+    ),
+  );
   return {
     tone: isClaimed ? (worst ?? (runs.some(hasLoss) ? 'lossy' : 'pass')) : 'plain',
     counts: `${counts.flat().join(', ')}${isClaimed ? '' : ' (not claimed)'}`,

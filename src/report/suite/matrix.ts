@@ -5,6 +5,7 @@ import type { FaultRecord } from '../../model/fault.ts';
 import { firstAttemptOf } from '../../model/fault-step.ts';
 import { type Report, standInsOf } from '../../model/report.ts';
 import { batteryIds, type SuiteRow } from '../../model/suite.ts';
+import { isGuess } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import { type Rto, rtoOf } from '../answers/rto.ts';
 import { isStarved } from '../compare/figures.ts';
@@ -38,6 +39,8 @@ export interface MatrixRun extends Pick<SuiteRow, 'figures'> {
   readonly claimed: boolean;
   /** The cause of each failed check, or the check's own id if no cause is known. */
   readonly failures: readonly string[];
+  /** Those of the causes that are guesses; left out without any. */
+  readonly guesses?: readonly string[];
   /** Whether the run failed before the row's own fault, as in the failover that precedes a rollout. */
   readonly failedEarly: boolean;
   /** Whether the run repeated a fault, so that its figures count several attempts. */
@@ -108,12 +111,14 @@ function runOf({ row, report, folder }: FolderResult): MatrixRun {
   );
   const deciding = failed.filter(({ expectedRed }) => !expectedRed);
   const shown = deciding.length > 0 ? deciding : failed;
+  const guesses = distinct(shown.filter(isGuess).flatMap(({ cause }) => cause?.id ?? []));
   const causes = shown.flatMap(({ cause }) => cause?.id ?? []);
   return {
     folder,
     outcome: row.outcome as Verdict,
     claimed: !isExcused(row),
     failures: distinct([...causes, ...shown.flatMap(({ id, cause }) => (cause ? [] : id))]),
+    ...(guesses.length > 0 && { guesses }),
     failedEarly:
       row.outcome === 'fail' && report?.faults.every(({ name }) => name !== row.fault) === true,
     ...(report?.faults.some(({ id }) => id !== firstAttemptOf(id)) && { hasRepeats: true }),

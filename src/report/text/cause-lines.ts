@@ -1,9 +1,9 @@
 import { busyHostAdvice } from '../../checker/flag-advice.ts';
 import type { Report } from '../../model/report.ts';
-import type { Diagnostic, Doubt, Finding } from '../../model/verdict/finding.ts';
+import type { Doubt, Finding } from '../../model/verdict/finding.ts';
 import type { Fix } from '../../model/verdict/fix.ts';
 import { causesOf } from '../causes.ts';
-import { withDiagnostics } from './diagnostics-text.ts';
+import { type Seen, withDiagnostics } from './diagnostics-text.ts';
 import { placeText, withFixes } from './fix-text.ts';
 import { type Line, labelled } from './terminal-lines.ts';
 
@@ -47,13 +47,17 @@ export function shortCauseLines(report: Report): Line[] {
     const id = check.cause ? `[${check.cause.id}] ` : '';
     const saysAll = text.includes(check.observed) || (check.starved && !check.why);
     const others = checks.filter((other) => other.id !== check.id);
+    const events = diagnostics
+      .flatMap(({ kind, lines }) => (kind === 'events' ? lines : []))
+      .flatMap((line, at) => (at === 0 ? field('seen', line) : labelled(indent, line)));
     const also = others.length > 0 ? ` (also ${checkIdsText(others)})` : '';
     return [
       ...(isFirst ? [] : ['']),
       ...(saysAll
-        ? field('check', `${check.id}${also}: ${id}${text}`)
+        ? [...field('check', `${check.id}${also}: ${id}${text}`), ...events]
         : [
             ...field('check', `${check.id}${also}: ${check.observed}`, isFirst ? 3 : 1),
+            ...events,
             ...field(isFailed ? 'cause' : 'why', `${id}${text}`),
           ]),
       ...starvedLines(check),
@@ -79,8 +83,9 @@ function starvedLines({ starved, why, unanswered, observed, evidence }: Finding)
 }
 
 /** A log ends with its error, whereas other lists begin with the most important line. */
-function seenLines(diagnostics: readonly Diagnostic[], maxQuotedLines: number): Line[] {
-  return diagnostics.slice(0, maxDiagnostics).flatMap(({ kind, summary, lines }, at) => {
+function seenLines(diagnostics: readonly Seen[], maxQuotedLines: number): Line[] {
+  const said = diagnostics.filter(({ kind }) => kind !== 'events');
+  return said.slice(0, maxDiagnostics).flatMap(({ kind, summary, lines }, at) => {
     const count = at === 0 ? maxQuotedLines : 1;
     const quoted = kind === 'exit' ? lines.slice(-count) : lines.slice(0, count);
     return [

@@ -3,6 +3,17 @@ import type { Diagnostic, Finding } from '../../model/verdict/finding.ts';
 import { html, type Markup } from '../html/markup.ts';
 import { escapedCell } from '../markdown.ts';
 
+/** One block under "seen": a diagnostic, or the timed events, which no output shortens. */
+export type Seen = Omit<Diagnostic, 'kind'> & { readonly kind: Diagnostic['kind'] | 'events' };
+
+function eventsOf({ seen }: Finding): readonly Seen[] {
+  return seen ? [{ kind: 'events', summary: 'What happened', lines: seen }] : [];
+}
+
+export function seenOf(finding: Finding): readonly Seen[] {
+  return [...eventsOf(finding), ...(finding.diagnostics ?? [])];
+}
+
 interface Reason {
   readonly checks: readonly Finding[];
   readonly expected?: true;
@@ -14,22 +25,26 @@ interface Reason {
  */
 export function withDiagnostics<T extends Reason>(
   reasons: readonly T[],
-): (T & { readonly diagnostics: readonly Diagnostic[] })[] {
+): (T & { readonly diagnostics: readonly Seen[] })[] {
   const given = new Set<string>();
-  const isNew = (diagnostic: Diagnostic) => {
-    const key = JSON.stringify(diagnostic);
+  const isNew = (value: unknown) => {
+    const key = JSON.stringify(value);
     return !given.has(key) && Boolean(given.add(key));
   };
   return reasons.map((reason) => {
     const first = reason.checks.find(({ diagnostics }) => diagnostics !== undefined);
     const ofFault = reason.checks.filter(({ faultId }) => faultId === first?.faultId);
-    const all = reason.expected ? [] : ofFault.flatMap(({ diagnostics = [] }) => diagnostics);
-    return { ...reason, diagnostics: all.filter(isNew) };
+    const said = ofFault.flatMap(({ diagnostics = [] }) => diagnostics);
+    const [check] = reason.checks;
+    if (!check || reason.expected) return { ...reason, diagnostics: [] };
+    // The checks of one fault differ only in the moment at which their events end.
+    const events = eventsOf(check).filter(() => isNew([check.faultId]));
+    return { ...reason, diagnostics: [...events, ...said].filter(isNew) };
   });
 }
 
 /** For a terminal, an annotation or a test report. */
-export function diagnosticLines(diagnostics: readonly Diagnostic[] = [], indent = ''): string[] {
+export function diagnosticLines(diagnostics: readonly Seen[] = [], indent = ''): string[] {
   return diagnostics
     .flatMap(({ summary, lines }) => [
       `seen: ${summary}`,
@@ -39,7 +54,7 @@ export function diagnosticLines(diagnostics: readonly Diagnostic[] = [], indent 
 }
 
 /** Items below that of a cause. No quoted line can end its code block, since each begins with a bar. */
-export function diagnosticsMarkdown(diagnostics: readonly Diagnostic[]): string[] {
+export function diagnosticsMarkdown(diagnostics: readonly Seen[]): string[] {
   return diagnostics.flatMap(({ summary, lines }) => {
     const quoted = lines.map((line) => `| ${escapeControls(line).replaceAll('\n', ' ')}`);
     const block = lines.length === 0 ? [] : ['```text', ...quoted, '```'];
@@ -47,7 +62,7 @@ export function diagnosticsMarkdown(diagnostics: readonly Diagnostic[]): string[
   });
 }
 
-export function diagnosticBoxes(diagnostics: readonly Diagnostic[] = []): readonly Markup[] {
+export function diagnosticBoxes(diagnostics: readonly Seen[] = []): readonly Markup[] {
   return diagnostics.map(({ summary, lines }) => {
     const block = lines.length === 0 ? '' : html`<pre>${escapeControls(lines.join('\n'))}</pre>`;
     return html`<div class="fix"><b>Seen:</b> ${summary}${block}</div>`;

@@ -91,6 +91,11 @@ function failuresLeft({ notAddressed = [], verification }: PatchReport): string[
   return notAddressed.map(({ check, cause }) => `${check} (${cause ?? 'cause unknown'})`);
 }
 
+/** A partial patch is expected to fail, so its run refutes nothing. */
+export function isRefuted(patch: PatchReport): boolean {
+  return patch.verification?.verdict === 'fail' && failuresLeft(patch).length === 0;
+}
+
 export function patchTitle(patch: PatchReport): string {
   return failuresLeft(patch).length > 0 ? 'Partial patch' : 'Patch';
 }
@@ -140,7 +145,7 @@ export function diffLines(
 export function patchLines(patch: PatchReport | undefined, reportDir: string): string[] {
   if (!patch) return [];
   return [
-    `${patchTitle(patch).toLowerCase()}: ${reportDir}/${patch.file}, for git apply in the repository's root`,
+    `${patchTitle(patch).toLowerCase()}: ${reportDir}/${patch.file}, ${isRefuted(patch) ? 'only to read' : "for git apply in the repository's root"}`,
     ...patch.changes.map(({ summary }) => `  - ${summary}`),
     ...diffLines(patch, maxDiffLines.terminal).map((line) => `    ${line}`),
     `  ${patchOutlook(patch)}`,
@@ -153,7 +158,7 @@ export function patchMarkdown(patch: PatchReport | undefined): string {
   return [
     `### ${patchTitle(patch)}`,
     '',
-    `${escapedCell(patch.file)} in the report folder changes ${escapedCell(patch.files.join(', '))}. Apply it with \`git apply\` in the repository's root.`,
+    `${escapedCell(patch.file)} in the report folder changes ${escapedCell(patch.files.join(', '))}.${isRefuted(patch) ? '' : " Apply it with `git apply` in the repository's root."}`,
     '',
     ...patch.changes.map(({ summary }) => `- ${escapedCell(summary)}`),
     '',

@@ -89,7 +89,7 @@ export async function reportRun(
 
 /** The report does not depend on the patch, and must be written whatever the user's files are. */
 async function patchOrNone(
-  { plan, where, patchLint, signal }: RunOptions,
+  { plan, where, patchLint, signal, verifyPatch }: RunOptions,
   setup: Execution['setup'],
   checks: readonly Finding[],
   { redact, progress, startedAt, recorder }: Records,
@@ -97,7 +97,8 @@ async function patchOrNone(
   try {
     const reported = reportedSettings(recorder.events, setup);
     const startedAtMs = new Date(startedAt).getTime();
-    const run = { plan, setup, where, checks, reported, redact, startedAtMs };
+    const willBeTested = verifyPatch !== undefined;
+    const run = { plan, setup, where, checks, reported, redact, startedAtMs, willBeTested };
     return patchLint ? await patchFor(run, patchLint, signal) : null;
   } catch (error) {
     progress.say(`cannot make fix.patch: ${describeError(error)}`);

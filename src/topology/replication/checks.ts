@@ -64,7 +64,7 @@ const withSentinels: Readonly<Partial<Record<CheckId, Check>>> = {
     risk: (snapshot) => {
       const stale = staleReplicas(snapshot);
       if (stale.length === 0) return null;
-      const message = `the Sentinels still list a replica at ${stale.join(', ')}, which no pod has any more: they skip it, and only SENTINEL RESET removes it; an unrelated Redis that gets that address may be made a replica of this master (replica-announce-ip with the pod's host name leaves none behind)`;
+      const message = `the Sentinels still list a replica at ${stale.join(', ')}, which no pod has any more: a failover may wait for it while live replicas stay with the old master, and only SENTINEL RESET removes it; an unrelated Redis that gets that address may be made a replica of this master (replica-announce-ip with the pod's host name leaves none behind)`;
       return { id: 'stale-sentinel-replicas', message };
     },
     evidence: (snapshot) =>

@@ -3,6 +3,7 @@ import { conclude } from '../../../src/fix/conclude.ts';
 import { reviewRollout } from '../../../src/fix/rollout.ts';
 import { runRounds } from '../../../src/fix/rounds.ts';
 import { confirmSetting, reviewOtherSettings } from '../../../src/fix/settings.ts';
+import { fixResultLines } from '../../../src/fix/text.ts';
 import type { ServerSettings } from '../../../src/model/event/settings.ts';
 import { stepsOf } from '../../../src/model/fault-step.ts';
 import type { Report } from '../../../src/model/report.ts';
@@ -10,6 +11,7 @@ import type { ServerFacts } from '../../../src/model/server-facts.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
 import type { MadeChange } from '../../../src/patch/ports.ts';
 import { type SettingGoal, variableMark } from '../../../src/remedy/goal.ts';
+import { plainText } from '../../../src/report/text/terminal-lines.ts';
 import type { RunPlan, Trial } from '../../../src/trials/trial.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 
@@ -99,6 +101,53 @@ test('a failure that no change addresses is left with that reason', async () => 
     conclude({ ...evidence, changes }).left.map(({ whyLeft }) => whyLeft);
   expect(reasons([])).toEqual(['No mechanical correction was found for it']);
   expect(reasons([change])).toEqual([undefined]);
+});
+
+describe('a patch with which the run fails again', () => {
+  const alternatives = [{ id: 'next', explanation: '', fix: { summary: '' } }];
+  const twoFit = failing({ cause: { id: 'known', alternatives } });
+
+  async function fixed(outcomes: Outcomes) {
+    const tried = new Set();
+    const patching = {
+      changes: [],
+      async extend({ causes }) {
+        patching.changes = [change];
+        return causes.some((id) => !tried.has(id) && tried.add(id));
+      },
+    };
+    const rounds = await withRuns(outcomes, (run) =>
+      runRounds({ original: plan, patched: plan }, patching, run),
+    );
+    const patch = { path: 'fix.patch', root: '.', files: [], diff: 'd' };
+    const result = conclude({
+      ...rounds,
+      ...{ changes: [change], cureCount: 1, patch, cure: patch, only: null, procedure: null },
+      ...{ left: [], questions: [], migrations: [], trials: [...rounds.earlier, rounds.last] },
+      hasPassed: rounds.last.report.verdict === 'pass',
+      linted: { servers: [], findings: [], suppressed: [] },
+    });
+    return { tried: [...tried], result, text: plainText(fixResultLines(result)) };
+  }
+
+  test('is no cure, is not offered, and leads to the brief', async () => {
+    const { result, text } = await fixed({ before, 'round-1': before });
+    expect(result).toMatchObject({ verdict: 'fail', patch: { refutedBy: ['data-kept'] } });
+    expect(text).not.toMatch(/\bcure\b|git apply/i);
+    expect(text).toMatch(/not cured.*writes lost: .*before\/brief.md.*fix --base/s);
+  });
+
+  test('is still offered if only another check fails', async () => {
+    const { result, text } = await fixed({ before, 'round-1': failing({ id: 'metrics' }) });
+    expect(result.patch.refutedBy).toBeUndefined();
+    expect(text).toContain('git apply');
+  });
+
+  test('grows by the remedy of the next cause, which a cure does not need', async () => {
+    const second = await fixed({ before: twoFit, 'round-1': twoFit, 'round-2': passing() });
+    expect([second.tried, second.result.verdict]).toEqual([['known', 'next'], 'pass']);
+    expect((await fixed({ before: twoFit, 'round-1': passing() })).tried).toEqual(['known']);
+  });
 });
 
 describe('a cure of a crash', () => {
@@ -402,7 +451,15 @@ test.each([
   ['cure and hardening', false],
 ])('with a verified patch of the %s, the cure is verified: %s', (diff, isVerified) => {
   const linted = { servers: [], findings: [], suppressed: [] };
-  const evidence = { linted, reviews: [], left: [], trials: [], changes: [], hasPassed: true };
+  const evidence = {
+    linted,
+    reviews: [],
+    left: [],
+    earlier: [],
+    trials: [],
+    changes: [],
+    hasPassed: true,
+  };
   expect(conclude({ ...evidence, patch: { diff }, cure: { diff: 'cure' } })).toMatchObject({
     patch: { isVerified: true },
     cure: { isVerified },

@@ -377,3 +377,16 @@ describe("a run's patch is the whole cure", () => {
     expect(patch?.diff).not.toContain(unmade);
   });
 });
+
+test.each([
+  ['shown', true],
+  ['guess', false],
+])('a run with a cause that is %s writes a patch: %s', async (confidence, hasPatch) => {
+  const checks = failedFor('unsaved-writes-lost').map((one) => ({
+    ...one,
+    cause: { ...one.cause, confidence },
+  }));
+  const text = joined(workload().replace('replicas: 6', 'replicas: 1'), config('dir /data'));
+  const { patch } = await patchedRepository({ 'a.yaml': text }, checks);
+  expect(patch !== null).toBe(hasPatch);
+});

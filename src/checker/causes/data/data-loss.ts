@@ -1,34 +1,20 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { formatMs } from '../../../model/duration.ts';
-import { upgradeFault } from '../../../model/fault.ts';
 import { shell } from '../../../model/verdict/fix.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import * as remedies from '../../../remedy/remedies.ts';
 import { type Advice, atSetting, inConfig, inScript, inWorkload } from '../../fixes/advice.ts';
 import { persist } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
-import {
-  anySymptom,
-  type Cause,
-  has,
-  hasFailed,
-  relatedSymptoms,
-  symptomsOfKind,
-} from '../cause.ts';
-import { affectedShards, type CauseContext } from '../context.ts';
-import { findWhatStops, ofServers, without } from '../declared.ts';
+import { type Cause, has, hasFailed, relatedSymptoms, symptomsOfKind } from '../cause.ts';
+import type { CauseContext } from '../context.ts';
+import { findWhatStops, ofServers, whoStopped, without } from '../declared.ts';
 import { withoutSurge } from '../lifecycle/surge.ts';
 import { differenceText } from '../topology/promoted-replica.ts';
-import { lostBeforeMasterEnded } from './loss-timing.ts';
-import { missingPersistence, stopsAllCopies } from './persistence.ts';
+import { missingPersistence } from './persistence.ts';
 
 export const writeChecks = ['counter-continuity', 'linearizable', 'jobs-processed'] as const;
 const checks = [...writeChecks, 'data-kept'] as const;
-
-export function isOnlyCopy({ fault }: CauseContext): boolean {
-  const shards = affectedShards(fault);
-  return shards.length > 0 && shards.every(({ members }) => members.length === 1);
-}
 
 /** Whether the check failed for data that is gone. */
 export function isOfLostData(symptoms: readonly Symptom[], context: CauseContext): boolean {
@@ -65,7 +51,7 @@ export const dataLossCauses = [
   {
     id: 'new-master-evicts',
     checks: ['data-kept'],
-    evidence: 'The new master evicted keys that the old one had room for',
+    shownBy: 'The new master evicted keys that the old one had room for',
     explanation:
       'The new master has a smaller maxmemory than the old one. A replica ignores its limit, so that shows only when it is promoted or restarted',
     matches: (symptoms, context) =>
@@ -80,8 +66,9 @@ export const dataLossCauses = [
   {
     id: 'keys-deleted-elsewhere',
     checks,
-    evidence:
+    suggestedBy:
       'The fault hit one pod, the topology recovered, and keys of several shards are missing',
+    toDecide: 'compare INFO commandstats and evicted_keys before and after the fault',
     explanation:
       'Keys are missing from shards that the fault did not touch, so something else removed them',
     matches: (_, context) => {
@@ -103,7 +90,7 @@ export const dataLossCauses = [
   {
     id: 'slots-reassigned',
     checks,
-    evidence: 'A missing key now belongs to a master of another shard',
+    shownBy: 'A missing key now belongs to a master of another shard',
     explanation:
       "A master's slots were assigned to a master of another shard, which never had their keys. Redis never does that by itself",
     matches: (_, context) =>
@@ -118,7 +105,8 @@ export const dataLossCauses = [
   {
     id: 'writable-replica',
     checks: writeChecks,
-    evidence: 'A replica accepts writes, values repeat or decrease, and no key is missing',
+    suggestedBy: 'A replica accepts writes, values repeat or decrease, and no key is missing',
+    toDecide: "watch the app's commands with MONITOR on each server",
     explanation:
       'The replicas accept writes (replica-read-only no). Writes that the app sends to one never reach the master, and are gone after the next full sync',
     matches: (symptoms, context) => {
@@ -140,7 +128,7 @@ export const dataLossCauses = [
   {
     id: 'key-overwritten',
     checks,
-    evidence: 'A master that kept running returned a lower value than before',
+    shownBy: 'A master that kept running returned a lower value than before',
     explanation:
       'The server that had acknowledged the higher value kept running and then returned a lower one, so something other than the fault deleted or overwrote the key',
     matches: (symptoms, context) =>
@@ -155,10 +143,10 @@ export const dataLossCauses = [
   {
     id: 'all-copies-stopped',
     checks,
-    evidence: 'A shard lost its data, and servers that the fault did not target were stopped too',
+    shownBy: 'A shard lost its data, and servers that the fault did not target were stopped too',
     explanation:
       'Healthy servers that the fault did not target were stopped from outside. They held the data in memory only, so it was lost with them',
-    matches: (_, context) => context.wiped && has(relatedSymptoms(context), 'others-killed'),
+    doubt: whoStopped,
     fix: {
       summary: 'Check their liveness probe: it must pass during a failover',
       remedy: remedies.tolerantLiveness,
@@ -169,17 +157,10 @@ export const dataLossCauses = [
   {
     id: 'killed-after-grace-period',
     checks,
-    evidence: 'The victim outlived its grace period, and data from before its end is missing',
+    shownBy: 'The victim outlived its grace period, and data from before its end is missing',
     explanation:
       'The server did not stop on SIGTERM and was killed at the end of its grace period, so it could not save its data',
-    matches: (symptoms, context) =>
-      context.killed !== null &&
-      // An append-only file outlasts a kill, so then the folder was lost.
-      ((context.wiped && context.persistence?.appendOnly !== true) ||
-        (!context.wiped &&
-          lostBeforeMasterEnded(symptoms, context) &&
-          context.handovers.length === 0)) &&
-      `${context.killed.pod} was killed after ${formatMs(context.killed.afterMs)}`,
+    detail: ({ killed }) => killed && `${killed.pod} was killed after ${formatMs(killed.afterMs)}`,
     fix: {
       summary:
         'Start the server with exec, so that it receives SIGTERM, and check its log for a failed shutdown',
@@ -199,11 +180,10 @@ export const dataLossCauses = [
   {
     id: 'replacement-started-early',
     checks,
-    evidence:
+    shownBy:
       'A shard lost its data, and the new pod answered over 2 s before the old one exited, or ran while the old one was saving to their claim',
     explanation:
       'The new server started while the old one was still terminating, so it could not load what the old one saved on exit',
-    matches: (_, { wiped, overlapped }) => wiped && overlapped,
     fix: {
       summary:
         'Use a StatefulSet with a volume: unlike a Deployment, it waits for the old pod to end',
@@ -218,10 +198,9 @@ export const dataLossCauses = [
   {
     id: 'empty-after-upgrade',
     checks,
-    evidence: 'A shard of one server came back empty from an upgrade',
+    suggestedBy: 'A shard of one server came back empty from an upgrade',
+    toDecide: 'compare the files in the data directory with the new settings',
     explanation: 'The server came back empty with the new set-up, and there is no other copy',
-    matches: (_, context) =>
-      context.fault?.name === upgradeFault && context.wiped && isOnlyCopy(context),
     fix: {
       summary:
         'If the old set-up survives --fault rolling-restart, look for a change of dir, dbfilename, the volume or appendonly; a server loads only the kind of file that appendonly selects, so before the rollout run CONFIG SET appendonly yes if you turn it on, or CONFIG SET save if you turn it off',
@@ -237,28 +216,24 @@ export const dataLossCauses = [
   {
     id: 'only-copy-not-persisted',
     checks,
-    evidence: 'A shard of one server came back empty',
+    shownBy: 'A shard of one server came back empty',
     explanation: 'The server came back empty, and there is no other copy',
-    matches: (_, context) => context.wiped && isOnlyCopy(context),
     fix: persist,
     narrow: missingPersistence,
   },
   {
     id: 'no-copy-persisted',
     checks,
-    evidence: 'The fault stopped all servers of a shard, and its master had no claim',
+    shownBy: 'A shard lost its data, no replica outlived its master, and its master had no claim',
     explanation: 'All copies stopped at once, and the data was on no volume that outlives a pod',
-    matches: (_, { fault, wiped, persistence }) =>
-      wiped && fault !== null && stopsAllCopies(fault) && persistence?.hasClaim === false,
     fix: persist,
     narrow: missingPersistence,
   },
   {
     id: 'empty-replica-promoted',
     checks,
-    evidence: 'A shard lost its data, and its replica was promoted',
+    shownBy: 'A shard lost its data, and its replica was promoted',
     explanation: 'A replica that did not have the data was promoted',
-    matches: (_, { wiped, promoted }) => wiped && promoted,
     fix: {
       summary:
         'Let replicas keep their data on a volume, and let a pod become ready only once it is in sync, so that a rollout waits for it',
@@ -269,10 +244,9 @@ export const dataLossCauses = [
   {
     id: 'master-restarted-empty',
     checks,
-    evidence: 'A shard lost its data, and no replica was promoted before its master was back',
+    shownBy: 'A shard lost its data, and no replica was promoted before its master was back',
     explanation:
       'The master came back empty before a replica took over, and its replicas synced the empty data set',
-    matches: (_, { wiped }) => wiped,
     fix: {
       ...persist,
       withSentinels: {
@@ -290,9 +264,9 @@ export const dataLossCauses = [
   {
     id: 'incomplete-replica-promoted',
     checks: ['data-kept'],
-    evidence: 'Sampled keys without a TTL are missing, and no client removed them',
+    suggestedBy: 'Sampled keys without a TTL are missing, and no client removed them',
+    toDecide: 'compare INFO commandstats and evicted_keys before and after the fault',
     explanation: 'The current master lacks keys that the old one had, so its copy was incomplete',
-    matches: anySymptom('sample-missing'),
     fix: {
       summary: 'Keep replica-read-only and replica-ignore-maxmemory at yes',
       remedy: remedies.exactReplicas,

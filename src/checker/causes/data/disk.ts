@@ -18,7 +18,7 @@ export const diskCauses = [
   {
     id: 'killed-on-full-disk',
     checks: [...writeChecks, 'data-kept'],
-    evidence:
+    shownBy:
       'The kubelet stopped a server with a liveness probe while its disk was full, and writes are lost',
     explanation:
       'The liveness probe had the server killed while its disk was full, so the writes that were only in memory are lost. A server that cannot save answers PING with MISCONF, and not with PONG',
@@ -34,7 +34,7 @@ export const diskCauses = [
   {
     id: 'exited-on-full-disk',
     checks: writeChecks,
-    evidence: 'A server exited by itself while its disk was full, and its last writes are lost',
+    shownBy: 'A server exited by itself while its disk was full, and its last writes are lost',
     explanation:
       'The server exited while its disk was full, and it had acknowledged writes that were only in memory',
     matches: (symptoms, context) =>
@@ -50,7 +50,7 @@ export const diskCauses = [
   {
     id: 'save-failed',
     checks: [...writeChecks, 'data-kept'],
-    evidence:
+    shownBy:
       'The server reported a failed snapshot or rewrite before the power loss, and writes are lost',
     explanation:
       'The server could not save its data before the power failed, so the writes that it should have saved are lost',
@@ -66,7 +66,7 @@ export const diskCauses = [
   {
     id: 'sync-suspended',
     checks: [...writeChecks, 'data-kept'],
-    evidence:
+    shownBy:
       'The power failed during a snapshot or rewrite on a server with no-appendfsync-on-rewrite yes, and writes are lost',
     explanation:
       'The power failed during a snapshot or rewrite. With no-appendfsync-on-rewrite yes the server syncs nothing meanwhile, whatever appendfsync promises',

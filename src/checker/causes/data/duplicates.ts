@@ -8,7 +8,7 @@ export const duplicateCauses = [
   {
     id: 'request-counted-repeatedly',
     checks,
-    evidence: 'The counter grows by more than one per request throughout the load',
+    shownBy: 'The counter grows by more than one per request throughout the load',
     explanation: 'Each request increments the counter more than once, with or without a fault',
     matches: (symptoms) => has(symptoms, 'counted-repeatedly'),
     fix: inAppCode('Look for a second increment in the app, and for request mirroring in a proxy'),
@@ -16,7 +16,8 @@ export const duplicateCauses = [
   {
     id: 'unexplained-increments',
     checks,
-    evidence: 'The counter exceeds the requests, and every request got an answer',
+    suggestedBy: 'The counter exceeds the requests, and every request got an answer',
+    toDecide: "watch the app's commands with MONITOR on each server",
     explanation:
       'The counter has more increments than there were requests, and no request timed out',
     matches: (symptoms) =>
@@ -28,7 +29,7 @@ export const duplicateCauses = [
   {
     id: 'request-retried',
     checks,
-    evidence:
+    shownBy:
       'The ledger has a request twice, or the counter exceeds the requests in a run in which some got no answer',
     explanation:
       'Something between the client and Redis retries requests, and Redis applies each attempt',

@@ -6,7 +6,6 @@ import * as remedies from '../../../remedy/remedies.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { isAbrupt } from '../../availability/stop-modes.ts';
-import { hasTakenOver } from '../../availability/timeline.ts';
 import { durabilityOf } from '../../data/durability.ts';
 import { type Advice, atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
 import { persist } from '../../fixes/shared-advice.ts';
@@ -80,25 +79,6 @@ export function racedLastSave(run: RunIndex, account: FaultAccount): boolean {
   });
 }
 
-export function stopsAllCopies({ name }: IndexedFault): boolean {
-  return ['shard', 'all'].includes(traitsOf(name).class);
-}
-
-/** Whether every master that the fault hit was followed by a server that had loaded its files. */
-export function restartedFromDisk(account: FaultAccount): boolean {
-  const { ends } = traitsOf(account.fault.name);
-  // A replica that is promoted after such a fault has restarted too.
-  const allStopped = stopsAllCopies(account.fault);
-  const masters = masterVictims(account);
-  return (
-    ends !== 'never' &&
-    masters.length > 0 &&
-    masters.every(
-      ({ moments }) => moments.stoppedUs !== null && (allStopped || !hasTakenOver(moments)),
-    )
-  );
-}
-
 /** What a full disk or a power loss did to its master. */
 export interface DiskFacts {
   /** How the server ended while its disk was full; null when it kept running. */
@@ -140,6 +120,12 @@ const appendOnlyAndClaim: Advice = {
   ...persist,
   summary:
     'Turn on appendonly, because a killed server cannot save, and keep its file on a volume that outlives the pod',
+};
+
+const saveToClaim: Advice = {
+  ...persist,
+  summary:
+    'Turn on appendonly or let the server save when it stops (no save "" or SHUTDOWN NOSAVE), and keep the files at the start; a claim holds the data directory already',
 };
 
 const keepAppendOnlyFile: Advice = {
@@ -185,7 +171,7 @@ export function missingPersistence({
   const { appendOnly, hasClaim, lostPower, diedUnsaved } = persistence;
   if (!appendOnly && wiped && diedUnsaved) return hasClaim ? appendOnlyOnClaim : appendOnlyAndClaim;
   // A server that came back with part of its data has a volume, and loads its files.
-  if (!appendOnly) return wiped ? null : appendOnlyOnClaim;
+  if (!appendOnly) return wiped ? (hasClaim ? saveToClaim : null) : appendOnlyOnClaim;
   if (!wiped && lostPower) return syncEveryWrite;
   return hasClaim || !wiped ? keepFiles : keepAppendOnlyFile;
 }

@@ -16,7 +16,7 @@ export const restoreCauses = [
   {
     id: 'backup-never-ends',
     checks: ['backup-restored'],
-    evidence: "The backup's Job had not ended by its deadline",
+    shownBy: "The backup's Job had not ended by its deadline",
     explanation: 'The backup did not end, so the run destroyed no data',
     matches: anySymptom('backup-unfinished'),
     fix: {
@@ -28,7 +28,7 @@ export const restoreCauses = [
   {
     id: 'backup-job-failed',
     checks: ['backup-restored'],
-    evidence: "The backup's Job failed",
+    shownBy: "The backup's Job failed",
     explanation: 'The backup failed, so the run destroyed no data',
     matches: anySymptom('backup-failed'),
     fix: {
@@ -40,7 +40,7 @@ export const restoreCauses = [
   {
     id: 'restore-replaces-newer-data',
     checks: ['backup-restored'],
-    evidence: "A server had saved a newer write to its claim, and restarted with the backup's data",
+    shownBy: "A server had saved a newer write to its claim, and restarted with the backup's data",
     explanation:
       'The restore runs at every start and replaces newer data, so a restart loses every write since the last backup',
     matches: anySymptom('reverted-to-backup'),
@@ -53,7 +53,7 @@ export const restoreCauses = [
   {
     id: 'restart-not-survived',
     checks: ['backup-restored'],
-    evidence: 'The restart at the end of a drill lost data, or the set-up did not recover from it',
+    shownBy: 'The restart at the end of a drill lost data, or the set-up did not recover from it',
     explanation: 'The restored servers did not survive a restart, which the plan claims',
     matches: anySymptom('restart-not-survived'),
     fix: {
@@ -65,7 +65,7 @@ export const restoreCauses = [
   {
     id: 'restore-job-failed',
     checks: ['backup-restored', ...checks],
-    evidence: "The restore's Job failed, or had not ended by its deadline",
+    shownBy: "The restore's Job failed, or had not ended by its deadline",
     explanation: 'The Job that restores the backup did not complete',
     matches: (symptoms, context) =>
       has([...symptoms, ...relatedSymptoms(context)], 'restore-failed'),
@@ -78,7 +78,7 @@ export const restoreCauses = [
   {
     id: 'backup-too-rare',
     checks: ['backup-restored'],
-    evidence: "The age of the restored data and the schedule's longest gap exceed the allowed loss",
+    shownBy: "The age of the restored data and the schedule's longest gap exceed the allowed loss",
     explanation: 'A loss right before the next backup would cost more than the plan allows',
     matches: anySymptom('backup-too-rare'),
     fix: { summary: 'Run the CronJob more often, or raise assert.restoreLoss', at: [] },
@@ -86,8 +86,7 @@ export const restoreCauses = [
   {
     id: 'restored-snapshot-ignored',
     checks,
-    evidence:
-      'Every copy was destroyed, and a new server with appendonly did not load its snapshot',
+    shownBy: 'Every copy was destroyed, and a new server with appendonly did not load its snapshot',
     explanation:
       'A snapshot was restored, but a server with appendonly yes loads only its append-only file',
     matches: (_, context) => Boolean(lostKeys(context)?.ignoredSnapshot),
@@ -104,7 +103,7 @@ export const restoreCauses = [
   {
     id: 'restored-to-wrong-slots',
     checks,
-    evidence: 'Every copy was destroyed, and a new master has many keys but none of its own slots',
+    shownBy: 'Every copy was destroyed, and a new master has many keys but none of its own slots',
     explanation: "A shard's backup was restored on a master that serves other slots",
     matches: (_, context) => {
       const pod = lostKeys(context)?.wrongShardPod;
@@ -119,7 +118,7 @@ export const restoreCauses = [
   {
     id: 'backup-not-restored',
     checks,
-    evidence: 'The backup completed, every copy was destroyed, and older keys are missing',
+    shownBy: 'The backup completed, every copy was destroyed, and older keys are missing',
     explanation: 'The backup completed, but its data did not come back',
     // A full sync overwrites an ignored snapshot, so a replicated set-up may not show one.
     matches: (_, context) =>
@@ -135,7 +134,7 @@ export const restoreCauses = [
   {
     id: 'no-backup-seen',
     checks,
-    evidence: 'Every copy was destroyed, older keys are missing, and the run started no backup',
+    shownBy: 'Every copy was destroyed, older keys are missing, and the run started no backup',
     explanation:
       'The fault destroyed every copy of the data, and the run saw no backup before it. So this result does not show whether a restore works',
     matches: (_, context) => lostKeys(context) !== null,
@@ -148,7 +147,7 @@ export const restoreCauses = [
   {
     id: 'writes-newer-than-backup',
     checks,
-    evidence: 'Every copy was destroyed, and the older keys came back without the latest writes',
+    shownBy: 'Every copy was destroyed, and the older keys came back without the latest writes',
     explanation: 'The restored backup lacks writes that the plan does not allow to be lost',
     matches: (symptoms, { restore }) => Boolean(restore) && has(symptoms, 'lost'),
     fix: {
@@ -160,7 +159,7 @@ export const restoreCauses = [
   {
     id: 'restore-overlaps-writes',
     checks,
-    evidence: 'A Job restored, and the values of keys that are written together disagree',
+    shownBy: 'A Job restored, and the values of keys that are written together disagree',
     explanation: 'The servers took writes while the Job restored one key after another',
     matches: (symptoms, { restore }) =>
       restore?.hasRestoreJob === true && has(symptoms, 'inconsistent-values'),

@@ -1,16 +1,15 @@
-import type { Span } from '../../../model/duration.ts';
+import { writeFenceCost } from '../../../model/server-facts.ts';
 import { shell } from '../../../model/verdict/fix.ts';
 import * as remedies from '../../../remedy/remedies.ts';
+import { isFromFiles } from '../../diagnostics/loss.ts';
 import { type Advice, inScript, inWorkload } from '../../fixes/advice.ts';
 import { inAppCode, persist } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
-import { ofKind } from '../../run-index.ts';
-import { type Cause, has, relatedSymptoms, symptomsOfKind } from '../cause.ts';
+import type { Cause } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 import { lacks } from '../declared.ts';
 import { withoutSurge } from '../lifecycle/surge.ts';
-import { isOnlyCopy, writeChecks } from './data-loss.ts';
-import { acknowledgedWithin, lostBeforeMasterEnded, rolledBackAtMasterEnd } from './loss-timing.ts';
+import { writeChecks } from './data-loss.ts';
 import { missingPersistence } from './persistence.ts';
 
 const promoteOnlySynced: Advice = {
@@ -43,85 +42,65 @@ const pauseWrites = `${pauseFirst}; if a preStop hook already sends that pause, 
 
 const inHook = ['server-pre-stop-hook', ...inWorkload] as const;
 
-/** A server that started as a second master, if a lost write was acknowledged while there were two. */
-function secondMaster(context: CauseContext): (Span & { readonly pod: string }) | undefined {
-  const { before, events = [], twoMasters, topologyVariant, wiped } = context;
-  if (topologyVariant !== 'withSentinels' || wiped || !before) return undefined;
-  const ranBefore = [...before.views.values()].map(({ server }) => server?.runId);
-  const views = ofKind(events, 'view').filter(
-    ({ view }) => view.server && !ranBefore.includes(view.server.runId),
-  );
-  return [...Map.groupBy(views, ({ view }) => view.server?.runId).values()]
-    .flatMap(([first]) => {
-      if (first?.view.server?.replication.role !== 'master') return [];
-      const { atUs, view } = first;
-      if (!twoMasters.some(({ fromUs, toUs }) => fromUs <= atUs && atUs <= toUs)) return [];
-      return twoMasters
-        .filter(({ toUs }) => toUs >= atUs)
-        .map(({ toUs }) => ({ pod: view.pod, fromUs: atUs, toUs }));
-    })
-    .find((span) => acknowledgedWithin(relatedSymptoms(context), [span]));
+const askAtStart: Advice = {
+  summary:
+    "Let the server's own container ask the Sentinels at each start, and wait for the failover while they name this pod; an init container does not run again after a crash",
+  remedy: remedies.askSentinelsAtStart,
+  at: inScript,
+  inVictim: true,
+};
+
+/** A run cannot tell what a script does with the answer, only that it started a master. */
+function ofStart({ topologyVariant, servers = [] }: CauseContext): Advice | null {
+  if (topologyVariant !== 'withSentinels') {
+    const summary =
+      'Let a former master wait at its start until a replica has taken over, and then follow that one';
+    return { ...askAtStart, summary, remedy: null };
+  }
+  const summary =
+    "The pod asks its peers already, so let it wait for the failover while the Sentinels name this pod or do not answer, in the server's own container; an init container does not run again after a crash";
+  return servers.some(({ kind, script }) => kind === 'data' && script?.asksPeers)
+    ? { ...askAtStart, summary }
+    : null;
 }
 
-/** Comes before `stale-pod-bootstraps`, because replicas are often not ready during an election. */
-export const returnedDuringElection = {
-  id: 'returned-during-election',
-  checks: [...writeChecks, 'single-master'],
-  evidence:
-    'With Sentinels, a killed master answered as a master during the election, and a lost write was acknowledged between then and its demotion',
-  explanation:
-    'The killed master returned during the election and took writes, but the Sentinels still promoted a replica. There were two masters until the old one was demoted and discarded those writes, which no append-only file prevents',
-  matches(_, context) {
-    const { returns = [], topologyVariant, wiped } = context;
-    if (topologyVariant !== 'withSentinels' || wiped) return false;
-    const spans = returns.filter(({ when, asMaster }) => when === 'during-election' && asMaster);
-    return acknowledgedWithin(relatedSymptoms(context), spans);
-  },
-  fix: {
-    summary:
-      "Let the server's own container ask the Sentinels at each start, and wait for the failover while they name this pod; an init container does not run again after a crash",
-    remedy: remedies.askSentinelsAtStart,
-    at: inScript,
-    inVictim: true,
-  },
-} as const satisfies Cause;
+/** Only what the run did not see in place. */
+function ofTwoMasters({ unfenced, followsFailover }: CauseContext, fix: Advice): Advice | null {
+  if (!followsFailover) return unfenced ? null : despiteFence;
+  const summary = `Set min-replicas-to-write, so that a master without replicas stops accepting writes; ${writeFenceCost}`;
+  return unfenced ? { ...fix, summary } : waitForReplica;
+}
 
-/** Comes before the missing write fence, which would only limit the damage. */
-export const restartedAsMaster = {
-  id: 'restarted-as-master',
-  checks: [...writeChecks, 'single-master'],
-  evidence:
-    'With Sentinels, a new server process began as a second master, and a lost write was acknowledged before that ended',
-  explanation:
-    'A server started as a master although the Sentinels had promoted another. Its writes were discarded when they made it a replica',
-  matches: (_, context) => secondMaster(context) !== undefined,
-  seen: (context) => [
-    {
-      kind: 'sync',
-      summary: `${secondMaster(context)?.pod} started as a master while another server was the master`,
-      lines: [],
-    },
-  ],
-  fix: {
-    summary:
-      "Let the server's own container ask the Sentinels for the master, and start as its replica; an init container does not run again after a crash",
-    remedy: remedies.askSentinelsAtStart,
-    at: inScript,
-    inVictim: true,
-  },
-} as const satisfies Cause;
+const checksOfTwoMasters = [...writeChecks, 'single-master', 'endpoint-follows-master'] as const;
 
-/** Why single acknowledged writes are missing. These come after the loss of whole keys. */
+/** Why single acknowledged writes are missing. loss-causes.ts chooses among them. */
 export const writeLossCauses = [
   {
+    id: 'returned-during-election',
+    checks: checksOfTwoMasters,
+    shownBy:
+      'A process that started as a master during the fault acknowledged the lost writes, and an election then replaced it',
+    explanation:
+      'The old master started as a master again and took writes, but a replica was still promoted. The old one then had to discard those writes, which no append-only file prevents',
+    fix: askAtStart,
+    narrow: ofStart,
+  },
+  {
+    id: 'restarted-as-master',
+    checks: checksOfTwoMasters,
+    shownBy: 'A process that started as a second master acknowledged the lost writes',
+    explanation:
+      'A server started as a master although another had that role. Its writes are discarded when it becomes a replica',
+    fix: askAtStart,
+    narrow: ofStart,
+  },
+  {
     id: 'handover-without-write-pause',
-    checks: writeChecks,
-    evidence:
+    checks: checksOfTwoMasters,
+    shownBy:
       "A lost write was acknowledged between a replica's promotion and the old master's exit",
     explanation:
       'A replica was promoted while the old master was still running, and clients that stayed connected kept writing to the old one. Those writes are lost',
-    matches: (symptoms, context) =>
-      acknowledgedWithin([...symptoms, ...relatedSymptoms(context)], context.handovers),
     fix: {
       summary: pauseWrites,
       snippet: shell(
@@ -159,11 +138,9 @@ export const writeLossCauses = [
   {
     id: 'unplanned-failover',
     checks: writeChecks,
-    evidence: 'The master that acknowledged a lost write was replaced, and no fault targeted it',
+    shownBy: 'The master that acknowledged a lost write was replaced, and no fault targeted it',
     explanation:
       "There was a second failover that the fault does not explain, and the old master's last acknowledged writes were lost in it",
-    matches: (_, context) =>
-      symptomsOfKind(relatedSymptoms(context), 'lost').some(({ replaced }) => replaced),
     fix: {
       summary:
         'The logs of the servers and Sentinels say whether it was requested or followed a timeout: remove the request, or raise the timeout',
@@ -174,30 +151,23 @@ export const writeLossCauses = [
   {
     id: 'writes-to-old-master',
     checks: writeChecks,
-    evidence:
-      'A replaced master acknowledged writes during the same fault, or a lost write was acknowledged while there were two masters',
+    shownBy: 'A master acknowledged a lost write while its successor was a master too',
     explanation:
       'Two masters accepted writes: clients still reached one that had been replaced. Its writes were discarded when it became a replica or stopped',
-    matches: (symptoms, context) =>
-      context.findings.some(
-        ({ verdict, symptoms = [] }) => verdict === 'fail' && has(symptoms, 'wrote-to-old-master'),
-      ) || acknowledgedWithin([...symptoms, ...relatedSymptoms(context)], context.twoMasters),
     fix: {
       summary:
         'Route clients through an address that follows the failover, and let a master without replicas refuse writes',
       remedy: remedies.fence,
       at: inWorkload,
     },
-    narrow: (context) => withoutSurge(context) ?? (context.unfenced ? null : despiteFence),
+    narrow: (context, fix) => withoutSurge(context) ?? ofTwoMasters(context, fix),
   },
   {
     id: 'app-counts-without-redis',
     checks: writeChecks,
-    evidence: 'The app returned new values while the key had no master, and the counter lacks them',
+    shownBy: 'The app returned new values while the key had no master, and the counter lacks them',
     explanation:
       'The app returned new values while no master could store them, and never wrote them to Redis',
-    matches: (_, context) =>
-      symptomsOfKind(relatedSymptoms(context), 'rolled-back').some(({ uncounted }) => uncounted),
     fix: inAppCode(
       'Return an error while Redis is unavailable, or write those increments afterwards',
     ),
@@ -205,32 +175,21 @@ export const writeLossCauses = [
   {
     id: 'counter-rolled-back',
     checks: writeChecks,
-    evidence: 'The counter continued from an older value after its master was lost',
+    shownBy: 'The counter continued from an older value after its master was lost',
     explanation:
       'The counter lost its last increments: the server that became master had older data',
-    matches: (_, context) => rolledBackAtMasterEnd(relatedSymptoms(context), context),
     fix: waitForReplica,
     // WAIT cannot help where no running replica took over.
     narrow: (context) =>
-      context.restartedFromDisk ? (missingPersistence(context) ?? persist) : null,
+      context.loss && isFromFiles(context.loss) ? (missingPersistence(context) ?? persist) : null,
   },
   {
     id: 'app-returns-duplicate-values',
     checks: writeChecks,
-    evidence: 'Two requests got the same value, and no lost write explains it',
+    suggestedBy: 'Two requests got the same value, and no lost write explains it',
+    toDecide: "watch the app's commands with MONITOR on each server",
     explanation:
       'Two requests got the same value, so the app does not return the result of one atomic increment',
-    matches: (symptoms, { findings }) => {
-      const order = findings.find(({ id }) => id === 'linearizable')?.symptoms ?? [];
-      const first = symptoms[0]?.kind;
-      // Where values also decrease, the first contradiction in the history points to the cause.
-      return (
-        first === 'duplicate-value' ||
-        (first === 'inconsistent-values' &&
-          order[0]?.kind === 'duplicate-value' &&
-          !has([...symptoms, ...order], 'lost'))
-      );
-    },
     fix: inAppCode(
       'Return what INCR on the master returns, or an error: not a cached value, a read from a replica, or a value that the app computes and stores with SET',
     ),
@@ -238,32 +197,25 @@ export const writeLossCauses = [
   {
     id: 'replicated-write-lost',
     checks: writeChecks,
-    evidence: 'A replica had the lost write before its master stopped',
+    shownBy: 'A replica had the lost write before its master stopped',
     explanation:
       'A replica had the write before its master stopped, and a server with older data became master',
-    matches: (symptoms) => symptomsOfKind(symptoms, 'lost').some(({ copied }) => copied),
     fix: {
       ...persist,
       summary:
         'Turn on appendonly and keep its file on a volume, and check the lag of the other replicas',
     },
     narrow(context) {
-      const advice = context.restartedFromDisk ? missingPersistence(context) : null;
+      const advice = context.loss && isFromFiles(context.loss) ? missingPersistence(context) : null;
       return advice ?? (context.persistence?.appendOnly ? promoteOnlySynced : null);
     },
   },
   {
     id: 'write-lost-without-failover',
     checks: writeChecks,
-    evidence: 'Later writes to the same server survived, with no fault in between',
+    suggestedBy: 'Later writes to the same server survived, with no fault in between',
+    toDecide: "watch the app's commands with MONITOR on each server",
     explanation: 'Later writes to the same server survived, so the fault did not lose this one',
-    matches: (symptoms, context) => {
-      // Prefer the symptoms of counter-continuity: no other check records whether later writes
-      // survived.
-      const own = context.findings.find(({ id }) => id === 'counter-continuity')?.symptoms;
-      const lost = symptomsOfKind(own ?? symptoms, 'lost');
-      return has(symptoms, 'lost') && lost.length > 0 && lost.every(({ followed }) => followed);
-    },
     fix: inAppCode(
       'Check that the app acknowledges a write only after Redis has, and that nothing deletes it',
     ),
@@ -271,35 +223,27 @@ export const writeLossCauses = [
   {
     id: 'unsaved-writes-lost',
     checks: writeChecks,
-    evidence: 'A shard of one server lost writes that were acknowledged before it stopped',
+    shownBy: 'A shard of one server lost writes that were acknowledged before it stopped',
     explanation: 'The server restarted without its last writes, and there is no other copy',
-    matches: (symptoms, context) => isOnlyCopy(context) && lostBeforeMasterEnded(symptoms, context),
     fix: persist,
     narrow: missingPersistence,
   },
   {
     id: 'restarted-from-older-files',
     checks: [...writeChecks, 'data-kept'],
-    evidence:
+    shownBy:
       'A lost write was acknowledged before its master stopped, and no replica that kept running took over',
     explanation:
       'The shard restarted from files that lacked its last writes. Replicas do not prevent that: they restart too, or sync from the restarted master',
-    matches: (symptoms, context) =>
-      context.restartedFromDisk &&
-      lostBeforeMasterEnded(
-        has(symptoms, 'key-missing') ? relatedSymptoms(context) : symptoms,
-        context,
-      ),
     fix: persist,
     narrow: missingPersistence,
   },
   {
     id: 'asynchronous-replication',
     checks: writeChecks,
-    evidence: 'A lost write was acknowledged before its master stopped or was replaced',
+    shownBy: 'A lost write was acknowledged before its master stopped or was replaced',
     explanation:
       'Redis acknowledges a write before its replica has it, and the last writes of the old master were never replicated',
-    matches: lostBeforeMasterEnded,
     fix: waitForReplica,
   },
 ] as const satisfies readonly Cause[];

@@ -8,9 +8,9 @@ import { inEitherWorkload, startRefusal } from '../../diagnostics/server-log.ts'
 import { type Advice, inWorkload } from '../../fixes/advice.ts';
 import { crashed } from '../../structure/pod-trouble.ts';
 import { crashSymptom } from '../../structure/start/start-symptoms.ts';
-import { type Cause, has, symptomsOfKind } from '../cause.ts';
+import { type Cause, has, type Matcher, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
-import { lacks, ofServers } from '../declared.ts';
+import { lacks, ofServers, whoStopped } from '../declared.ts';
 
 type How = Extract<StartSymptom, { kind: 'crash-loop' }>['how'];
 
@@ -48,7 +48,7 @@ function isLooping(how: How, symptoms: readonly Symptom[], context: CauseContext
 }
 
 /** A refusal in a log explains the exits of those that wait for that server, however they end. */
-function crashLoop(how: How): Cause['matches'] {
+function crashLoop(how: How): Matcher {
   return (symptoms, context) => !loggedRefusal(context) && isLooping(how, symptoms, context);
 }
 
@@ -131,9 +131,10 @@ export const crashCauses = [
   {
     id: 'container-exits-cleanly',
     checks,
-    evidence: 'A container is in a restart loop with exit code 0',
+    shownBy: 'A container is in a restart loop with exit code 0',
     explanation: 'A container keeps exiting without an error',
     matches: crashLoop('ended'),
+    doubt: whoStopped,
     fix: {
       summary:
         'Look for a failing liveness probe or postStart hook, and make sure that the start script ends with exec of the server, with daemonize no',
@@ -147,7 +148,7 @@ export const crashCauses = [
   {
     id: 'container-oom-killed',
     checks,
-    evidence: 'A container is in a restart loop with the reason OOMKilled',
+    shownBy: 'A container is in a restart loop with the reason OOMKilled',
     explanation: 'A container needs more memory than its limit, so the kernel kills it',
     matches: (symptoms, context) => isLooping('memory', symptoms, context),
     fix: {
@@ -161,10 +162,11 @@ export const crashCauses = [
   {
     id: 'container-killed',
     checks,
-    evidence: 'A container is in a restart loop with exit code 137 or 143',
+    shownBy: 'A container is in a restart loop with exit code 137 or 143',
     explanation:
       'A container keeps being stopped by a signal (exit code 137 is SIGKILL, 143 is SIGTERM)',
     matches: crashLoop('stopped'),
+    doubt: whoStopped,
     fix: {
       summary:
         'Look for a failing liveness probe or postStart hook; both must allow for the time that the server needs to start',
@@ -176,7 +178,7 @@ export const crashCauses = [
   {
     id: 'container-crashes',
     checks,
-    evidence: 'A container keeps exiting with an error, or cannot be created',
+    shownBy: 'A container keeps exiting with an error, or cannot be created',
     explanation: 'A container keeps failing to start',
     matches: (symptoms, context) => {
       const refusal = loggedRefusal(context);
@@ -197,7 +199,7 @@ export const crashCauses = [
   {
     id: 'server-exited-in-running-container',
     checks,
-    evidence:
+    shownBy:
       'A container runs, no server answers in it, and its log has a refusal of Redis to start',
     explanation: 'The server exited at its start, and its container keeps running without it',
     matches: (_, context) => {
@@ -217,7 +219,7 @@ export const crashCauses = [
   {
     id: 'volume-source-missing',
     checks,
-    evidence: 'A pod does not start, and a FailedMount event says that an object was not found',
+    shownBy: 'A pod does not start, and a FailedMount event says that an object was not found',
     explanation: 'A pod mounts a ConfigMap or Secret that does not exist, so it cannot start',
     matches: (_, context) => unmounted(context) !== undefined,
     fix: {

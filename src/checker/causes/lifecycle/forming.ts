@@ -25,7 +25,7 @@ export const formingCauses = [
   {
     id: 'command-missing',
     checks,
-    evidence: 'CLUSTER, INFO, PING or ROLE is an unknown command',
+    shownBy: 'CLUSTER, INFO, PING or ROLE is an unknown command',
     explanation: 'A command that every client needs was renamed or removed',
     matches: anySymptom('command-missing'),
     fix: {
@@ -37,7 +37,7 @@ export const formingCauses = [
   {
     id: 'too-few-servers',
     checks,
-    evidence: 'There are too few pods for three masters',
+    shownBy: 'There are too few pods for three masters',
     explanation: 'There are fewer Redis pods than a cluster needs',
     matches: anySymptom('too-few-servers'),
     fix: {
@@ -49,7 +49,7 @@ export const formingCauses = [
   {
     id: 'space-in-announced-address',
     checks,
-    evidence: 'An address in CLUSTER NODES contains a space',
+    shownBy: 'An address in CLUSTER NODES contains a space',
     explanation:
       'The address that the servers announce (cluster-announce-ip) contains a space, so nothing can connect to it',
     matches: anySymptom('space-in-address'),
@@ -63,7 +63,7 @@ export const formingCauses = [
   {
     id: 'no-slots-assigned',
     checks,
-    evidence: 'The nodes know each other, and no slot is served',
+    shownBy: 'The nodes know each other, and no slot is served',
     explanation: 'The nodes know each other, and none was assigned slots',
     matches: anySymptom('no-slots-assigned'),
     fix: {
@@ -81,7 +81,7 @@ export const formingCauses = [
   {
     id: 'peers-cannot-reach-announced-address',
     checks,
-    evidence: 'The cluster did not form, and a node announces an address that no Redis pod has',
+    shownBy: 'The cluster did not form, and a node announces an address that no Redis pod has',
     explanation: 'The nodes could not join: they announce an address that is not that of their pod',
     matches: (symptoms, { world }) => {
       const [address] = foreignAddresses(world);
@@ -97,7 +97,7 @@ export const formingCauses = [
   {
     id: 'protected-mode',
     checks,
-    evidence: 'A server answers DENIED',
+    shownBy: 'A server answers DENIED',
     explanation:
       'A server rejects every client outside its own pod: protected-mode is yes and there is no password',
     matches: (symptoms) =>
@@ -111,7 +111,7 @@ export const formingCauses = [
   {
     id: 'server-not-listening',
     checks,
-    evidence: 'The pod refuses connections on the Redis port',
+    shownBy: 'The pod refuses connections on the Redis port',
     explanation: 'The container runs, and no Redis server listens in it',
     matches: (symptoms) =>
       symptomsOfKind(symptoms, 'unreachable').some(({ error }) => error === 'ECONNREFUSED'),
@@ -125,7 +125,7 @@ export const formingCauses = [
   {
     id: 'forming-job-fails',
     checks,
-    evidence: 'The Job that forms the cluster exits with an error, and no node knows another',
+    shownBy: 'The Job that forms the cluster exits with an error, and no node knows another',
     explanation: 'The Job that forms the cluster fails, so the servers stay apart',
     matches: (_, context) => {
       const exit = failedFormingJob(context);
@@ -140,7 +140,7 @@ export const formingCauses = [
   {
     id: 'pod-never-ready',
     checks,
-    evidence: 'A pod is running and not ready, and none of its containers is waiting',
+    shownBy: 'A pod is running and not ready, and none of its containers is waiting',
     explanation: 'A pod runs and never becomes ready',
     matches: (symptoms, context) =>
       symptomsOfKind(symptoms, 'pod-not-ready').some(

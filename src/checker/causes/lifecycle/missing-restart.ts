@@ -6,7 +6,7 @@ export const missingRestartCauses = [
   {
     id: 'restart-missing',
     checks: ['upgrade-accepted', ...checksOfService],
-    evidence:
+    shownBy:
       'Something failed after the first step of an upgrade, and either worked after the second, or a server with the old password counted WRONGPASS errors',
     explanation:
       'The release changes a ConfigMap or Secret without restarting every workload that reads it, so some pods have the new values and others the old ones',

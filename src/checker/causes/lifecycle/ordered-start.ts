@@ -41,7 +41,7 @@ export const orderedStartCauses = [
       'slots-covered',
       ...checksOfService,
     ],
-    evidence:
+    shownBy:
       'After the fault a pod of an OrderedReady StatefulSet runs and is not ready, and later pods do not exist',
     explanation:
       'With podManagementPolicy OrderedReady, the default, a pod is created only when those before it are ready, so a pod that needs a later one waits for ever',

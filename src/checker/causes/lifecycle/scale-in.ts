@@ -30,7 +30,7 @@ export const scaleInCauses = [
       'one-owner',
       'outage-within-budget',
     ],
-    evidence: 'An upgrade removed a master with all its replicas, and no master claims some slots',
+    shownBy: 'An upgrade removed a master with all its replicas, and no master claims some slots',
     explanation:
       'The new set-up has fewer pods, and a removed master still owned slots. No server serves them now',
     headline: 'A master was removed while it owned slots',
@@ -60,7 +60,7 @@ export const scaleInCauses = [
   {
     id: 'removed-node-not-forgotten',
     checks: structureChecks,
-    evidence: 'An upgrade removed pods, and a node lists more nodes than there are pods',
+    shownBy: 'An upgrade removed pods, and a node lists more nodes than there are pods',
     explanation:
       'The new set-up has fewer pods, and the others still list the removed nodes. Redis never forgets a node by itself',
     matches: (_, { removedPods, violations }) =>

@@ -12,11 +12,12 @@ import {
   type Cause,
   checksOfService,
   has,
+  type Matcher,
   relatedSymptoms,
   symptomsOfKind,
 } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
-import { findWhatStops, lacks, ofServers, without } from '../declared.ts';
+import { findWhatStops, lacks, ofServers, whoStopped, without } from '../declared.ts';
 import { proxyErrors } from '../service/network.ts';
 import { refusedWith } from '../service/server-errors.ts';
 import { crashCauses } from './crashes.ts';
@@ -24,7 +25,7 @@ import { crashCauses } from './crashes.ts';
 const checks = ['topology-formed'] as const;
 
 /** These errors hit every writing client, so one check's symptom explains other checks too. */
-function writesRefused(error: WritesRefusedEvent['error']): Cause['matches'] {
+function writesRefused(error: WritesRefusedEvent['error']): Matcher {
   return (symptoms, context) =>
     symptomsOfKind(symptoms, 'writes-refused')[0]?.error === error ||
     refusedWith(error)([...symptoms, ...relatedSymptoms(context)], context);
@@ -35,7 +36,7 @@ export const startCauses = [
   {
     id: 'crlf-script',
     checks,
-    evidence: 'A container did not start, and its script has CRLF line endings',
+    shownBy: 'A container did not start, and its script has CRLF line endings',
     explanation:
       "A script has CRLF line endings, and the kernel and the shell read the CR as part of each line's last word",
     matches: (symptoms) => {
@@ -51,7 +52,7 @@ export const startCauses = [
   {
     id: 'other-workload-does-not-start',
     checks,
-    evidence: 'The run ended on the pods of a workload that Redis does not need',
+    shownBy: 'The run ended on the pods of a workload that Redis does not need',
     explanation: 'A workload beside Redis does not start, so no fault was injected',
     matches: (_, { blocking }) => blocking?.isNeeded === false && `It is ${blocking.name}`,
     fix: {
@@ -68,7 +69,7 @@ export const startCauses = [
   {
     id: 'maxmemory-reached',
     checks: [...checks, ...checksOfService],
-    evidence: 'Writes keep failing with OOM',
+    shownBy: 'Writes keep failing with OOM',
     explanation: 'Redis is at its maxmemory and may evict nothing, so it rejects every write',
     // A limit that the fault sets, or that only the promoted replica has, is another cause.
     matches: (symptoms, context) =>
@@ -85,7 +86,7 @@ export const startCauses = [
   {
     id: 'cannot-save',
     checks: [...checks, ...checksOfService],
-    evidence: 'Writes keep failing with MISCONF',
+    shownBy: 'Writes keep failing with MISCONF',
     explanation: 'Redis cannot save to its data directory, so it rejects every write',
     matches: writesRefused('MISCONF'),
     fix: {
@@ -97,7 +98,7 @@ export const startCauses = [
   {
     id: 'service-leads-nowhere',
     checks,
-    evidence:
+    shownBy:
       'A Service of the clients refuses every connection before the fault, and the servers do not',
     explanation:
       'The Service leads to no port on which a server listens, or to a proxy that reaches none',
@@ -132,7 +133,7 @@ export const startCauses = [
   {
     id: 'min-replicas-unmet',
     checks,
-    evidence: 'Writes fail with NOREPLICAS before the fault',
+    shownBy: 'Writes fail with NOREPLICAS before the fault',
     explanation:
       'The master has fewer replicas in sync than min-replicas-to-write requires, so it rejects every write',
     matches: writesRefused('NOREPLICAS'),
@@ -145,7 +146,7 @@ export const startCauses = [
   {
     id: 'cluster-bus-protected',
     checks,
-    evidence: "The server's log names cluster-bus-port-protected-mode",
+    shownBy: "The server's log names cluster-bus-port-protected-mode",
     explanation:
       'Redis refuses to start a cluster node whose bus has no TLS (cluster-bus-port-protected-mode, on by default in newer Redis 8)',
     matches: anySymptom('bus-protected'),
@@ -162,7 +163,7 @@ export const startCauses = [
   {
     id: 'probe-kills-loading-server',
     checks: ['topology-converged', 'outage-within-budget'],
-    evidence:
+    shownBy:
       'A server was stopped while it answered LOADING, and its liveness or startup probe requires PONG',
     explanation:
       'A probe kills the server while it loads its data, so the load starts over at each restart',
@@ -183,7 +184,7 @@ export const startCauses = [
   {
     id: 'slow-server-killed',
     checks: ['topology-converged'],
-    evidence:
+    shownBy:
       'A stalled server was stopped, and its liveness probe gives up within half the failure timeout',
     explanation:
       'The liveness probe takes a short stall for a dead server, so one slow command or disk write restarts it',
@@ -198,13 +199,14 @@ export const startCauses = [
   {
     id: 'healthy-servers-stopped',
     checks: ['topology-converged', 'promotion'],
-    evidence: 'During the fault, servers that it did not target exited with code 0, 137 or 143',
+    shownBy: 'During the fault, servers that it did not target exited with code 0, 137 or 143',
     explanation: 'Healthy servers that the fault did not target were stopped from outside',
     matches: (symptoms, context) =>
       has([...symptoms, ...relatedSymptoms(context)], 'others-killed') &&
       (!context.hasPassword ||
         lacks(context, 'livenessProbe', ofServers(context)) ||
         'They require a password, so check that their probes have it too'),
+    doubt: whoStopped,
     fix: {
       summary:
         'Check their liveness probe: it must pass during a failover, so it must not depend on cluster_state or on the link to the master',
@@ -217,7 +219,7 @@ export const startCauses = [
   {
     id: 'operator-did-not-form',
     checks,
-    evidence: 'An operator owns the pods, and no node met another',
+    shownBy: 'An operator owns the pods, and no node met another',
     explanation: 'An operator owns the pods and did not join them into a cluster',
     matches: (symptoms) => {
       const [symptom] = symptomsOfKind(symptoms, 'operator-did-not-form');

@@ -28,7 +28,7 @@ export const passwordChangedInRollout = {
     'sentinels-agree',
     'no-ghosts',
   ],
-  evidence:
+  shownBy:
     'The release changes the password, a master of the old release still runs, and a new replica logs a refused login',
   explanation:
     'The release changes the password in one step, so its new pods cannot log in to the old ones',
@@ -57,7 +57,7 @@ export const upgradeCauses = [
   {
     id: 'change-refused',
     checks: ['upgrade-accepted'],
-    evidence: 'The API server refused an object of the new set-up',
+    shownBy: 'The API server refused an object of the new set-up',
     explanation: 'The new set-up cannot be applied over the running one',
     matches: anySymptom('change-refused'),
     fix: {
@@ -71,7 +71,7 @@ export const upgradeCauses = [
   {
     id: 'upgrade-hook-failed',
     checks: ['upgrade-accepted'],
-    evidence: 'A hook of Helm or Argo CD failed before any rollout was seen',
+    shownBy: 'A hook of Helm or Argo CD failed before any rollout was seen',
     explanation: 'A hook of the new set-up failed or did not end, which stops the upgrade',
     matches: (symptoms, { isUpgrade }) => !isUpgrade && has(symptoms, 'upgrade-hook-failed'),
     fix: {
@@ -83,7 +83,7 @@ export const upgradeCauses = [
   {
     id: 'upgrade-job-failed',
     checks: ['upgrade-accepted'],
-    evidence: 'A hook of Helm or Argo CD, or a recreated Job, failed after the rollout had begun',
+    shownBy: 'A hook of Helm or Argo CD, or a recreated Job, failed after the rollout had begun',
     explanation:
       'A hook or Job of the new set-up failed or did not end, so the release is applied but not complete',
     matches: (symptoms, { isUpgrade }) => isUpgrade && has(symptoms, 'upgrade-hook-failed'),
@@ -96,7 +96,7 @@ export const upgradeCauses = [
   {
     id: 'new-password-rejected',
     checks: ['upgrade-accepted'],
-    evidence: "After the rollout a server rejected the new set-up's password",
+    shownBy: "After the rollout a server rejected the new set-up's password",
     explanation:
       'A server does not use the password in the new Secret, so its clients are rejected',
     matches: anySymptom('new-password-rejected'),
@@ -110,7 +110,7 @@ export const upgradeCauses = [
   {
     id: 'workload-broken-by-upgrade',
     checks: ['upgrade-accepted'],
-    evidence:
+    shownBy:
       'A workload without a server was ready before the upgrade, and its new pods crashed or stayed unready while every server was ready',
     explanation:
       'A proxy or app does not start in the new set-up; its old pods may hide that until they are replaced',
@@ -124,7 +124,7 @@ export const upgradeCauses = [
   {
     id: 'service-broken-by-upgrade',
     checks: ['upgrade-accepted', 'outage-within-budget'],
-    evidence:
+    shownBy:
       'A Service that reached Redis before the upgrade did not afterwards, while every server was ready',
     explanation:
       'In the new set-up a Service no longer leads to the servers, so new connections through it fail',
@@ -139,7 +139,7 @@ export const upgradeCauses = [
   {
     id: 'operator-ignored-change',
     checks: ['upgrade-accepted', 'settings-applied'],
-    evidence:
+    shownBy:
       "The set-up was healthy and its operator idle, but a pod lacked its workload's newest revision, or a workload or setting differed from a fresh install",
     explanation: 'The operator does not bring this change to servers that already exist',
     headline: 'The operator did not carry the change out',
@@ -153,7 +153,7 @@ export const upgradeCauses = [
   {
     id: 'setting-kept-from-base',
     checks: ['settings-applied'],
-    evidence:
+    shownBy:
       "After the whole upgrade a server reported the base's value of a setting, and another on a fresh install",
     explanation:
       'The new value reaches only a fresh install, so servers that already exist keep the old one',
@@ -167,7 +167,7 @@ export const upgradeCauses = [
   {
     id: 'replicas-added-behind-service',
     checks: ['service-keeps-master'],
-    evidence:
+    shownBy:
       'A Service listed only the master in the base and lists replicas in the new set-up, and a workload that asks no Sentinel names it',
     explanation:
       'Any new connection through the Service may reach a replica, which answers writes with READONLY',

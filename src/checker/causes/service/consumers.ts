@@ -1,10 +1,10 @@
 import { type Advice, inApp } from '../../fixes/advice.ts';
 import { inAppCode } from '../../fixes/shared-advice.ts';
 import { timeoutAdvice } from '../../fixes/timeout-advice.ts';
-import { type Cause, hasFailed, symptomsOfKind } from '../cause.ts';
+import { type Cause, hasFailed, type Matcher, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 
-function stopped(consumer: 'group' | 'subscription'): Cause['matches'] {
+function stopped(consumer: 'group' | 'subscription'): Matcher {
   return (symptoms) => symptomsOfKind(symptoms, 'consumer-stopped')[0]?.consumer === consumer;
 }
 
@@ -26,7 +26,9 @@ export const consumerCauses = [
   {
     id: 'stream-worker-stopped',
     checks: ['app-consumers-resume'],
-    evidence: 'A consumer group kept up before the fault, and then reads or acknowledges no entry',
+    suggestedBy:
+      'A consumer group kept up before the fault, and then reads or acknowledges no entry',
+    toDecide: "read the client's log for its last command and error",
     explanation:
       'Redis has recovered and entries are waiting, but no worker of the group reads and acknowledges them',
     matches: stopped('group'),
@@ -42,7 +44,8 @@ export const consumerCauses = [
   {
     id: 'queue-consumers-stuck',
     checks: ['consumers-resume', 'jobs-processed'],
-    evidence: 'Redis accepted jobs, and the consumers did not take them',
+    suggestedBy: 'Redis accepted jobs, and the consumers did not take them',
+    toDecide: "read the client's log for its last command and error",
     explanation: 'Redis accepted jobs, but the consumers of that queue did not take them',
     matches: stopped('group'),
     fix: inAppCode(
@@ -52,7 +55,7 @@ export const consumerCauses = [
   {
     id: 'subscriber-not-resubscribed',
     checks: ['app-consumers-resume'],
-    evidence: 'A channel had a subscriber throughout before the fault, and lacks it afterwards',
+    shownBy: 'A channel had a subscriber throughout before the fault, and lacks it afterwards',
     explanation: 'A subscription ends with its connection, and the client did not subscribe again',
     matches: stopped('subscription'),
     fix: resubscribe,
@@ -61,7 +64,8 @@ export const consumerCauses = [
   {
     id: 'subscriber-not-listening',
     checks: ['subscribers-resume', 'outage-within-budget'],
-    evidence: 'Redis accepted messages for over 3 s, and the subscriber heard none of them',
+    suggestedBy: 'Redis accepted messages for over 3 s, and the subscriber heard none of them',
+    toDecide: "read the client's log for its last command and error",
     explanation: 'Redis accepted messages, but the subscriber was not listening',
     matches: (symptoms, context) =>
       stopped('subscription')(symptoms, context) || hasFailed(context, 'subscribers-resume'),

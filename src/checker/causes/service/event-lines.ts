@@ -2,10 +2,10 @@ import type { LineRole, LineSymptom } from '../../../model/application/event-lin
 import { type Advice, inApp } from '../../fixes/advice.ts';
 import { inAppCode } from '../../fixes/shared-advice.ts';
 import { timeoutAdvice } from '../../fixes/timeout-advice.ts';
-import { type Cause, symptomsOfKind } from '../cause.ts';
+import { type Cause, type Matcher, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 
-function stoodStill(...roles: readonly LineRole[]): Cause['matches'] {
+function stoodStill(...roles: readonly LineRole[]): Matcher {
   return (symptoms) => {
     const still = symptomsOfKind(symptoms, 'work-stood-still').find(({ role }) =>
       roles.includes(role),
@@ -18,12 +18,12 @@ function stoodStill(...roles: readonly LineRole[]): Cause['matches'] {
 
 type How = Extract<LineSymptom, { kind: 'job-not-done' }>['how'];
 
-function notDone(...hows: readonly How[]): Cause['matches'] {
+function notDone(...hows: readonly How[]): Matcher {
   return (symptoms) =>
     symptomsOfKind(symptoms, 'job-not-done').some(({ how }) => hows.includes(how));
 }
 
-function heldTwice(inFault: boolean): Cause['matches'] {
+function heldTwice(inFault: boolean): Matcher {
   return (symptoms) =>
     symptomsOfKind(symptoms, 'lock-held-twice').some((one) => one.inFault === inFault);
 }
@@ -50,7 +50,8 @@ export const eventLineCauses = [
   {
     id: 'worker-stood-still',
     checks: ['work-resumes'],
-    evidence: 'Redis took writes again and jobs waited, but the worker printed no `done`',
+    suggestedBy: 'Redis took writes again and jobs waited, but the worker printed no `done`',
+    toDecide: "read the client's log for its last command and error",
     explanation:
       'Redis took writes again and jobs waited, but the worker finished none. The usual reason is a blocking read on the old master, with no timeout or a long one',
     matches: stoodStill('worker'),
@@ -60,7 +61,8 @@ export const eventLineCauses = [
   {
     id: 'caller-stood-still',
     checks: ['work-resumes'],
-    evidence: 'Redis took writes again, but a workload printed no `enqueued` or `acquired`',
+    suggestedBy: 'Redis took writes again, but a workload printed no `enqueued` or `acquired`',
+    toDecide: "read the client's log for its last command and error",
     explanation: 'Redis took writes again, but this workload made no progress',
     matches: stoodStill('producer', 'contender'),
     fix: {
@@ -72,7 +74,8 @@ export const eventLineCauses = [
   {
     id: 'jobs-left-waiting',
     checks: ['jobs-done'],
-    evidence: 'A job is not done, and neither is any later one of its producer',
+    suggestedBy: 'A job is not done, and neither is any later one of its producer',
+    toDecide: "read the client's log for its last command and error",
     explanation: 'The worker did neither this job nor any later one',
     matches: notDone('waiting'),
     fix: reconnectWorker,
@@ -81,7 +84,9 @@ export const eventLineCauses = [
   {
     id: 'job-in-loss-window',
     checks: ['jobs-done'],
-    evidence: 'With `--loss strict`, a job that was acknowledged inside a loss window is not done',
+    suggestedBy:
+      'With `--loss strict`, a job that was acknowledged inside a loss window is not done',
+    toDecide: "look for the job in the queue's own lists",
     explanation:
       'The job was acknowledged inside a loss window, so it may never have reached the new master',
     matches: notDone('in-loss-window'),
@@ -94,8 +99,9 @@ export const eventLineCauses = [
   {
     id: 'job-not-redelivered',
     checks: ['jobs-done'],
-    evidence:
+    suggestedBy:
       'A job that is outside the loss windows, or was replicated, is not done, though it was started or later ones are done',
+    toDecide: "look for the job in the queue's own lists",
     explanation:
       'The job was started or passed over, and not finished by the end of the run; the queue may still deliver it again',
     matches: notDone('started', 'passed-over'),
@@ -107,7 +113,8 @@ export const eventLineCauses = [
   {
     id: 'lock-granted-twice',
     checks: ['locks-exclusive'],
-    evidence: 'Two holders of a lock overlap, and none did before the first fault',
+    suggestedBy: 'Two holders of a lock overlap, and none did before the first fault',
+    toDecide: "compare the lock's lease with the times in its event lines",
     explanation:
       'A lock is a key on one master. A second master, or a server that never got the key, grants it again',
     matches: heldTwice(true),
@@ -119,7 +126,8 @@ export const eventLineCauses = [
   {
     id: 'lock-not-exclusive',
     checks: ['locks-exclusive'],
-    evidence: 'Two holders of a lock overlap before the first fault',
+    suggestedBy: 'Two holders of a lock overlap before the first fault',
+    toDecide: "compare the lock's lease with the times in its event lines",
     explanation: 'Holders overlapped before any fault, so the lock or its event lines are wrong',
     matches: heldTwice(false),
     fix: inAppCode(

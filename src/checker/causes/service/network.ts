@@ -12,7 +12,7 @@ import { findWhatStops, ofServers, without } from '../declared.ts';
 export const stoppedWithoutDns = {
   id: 'stopped-without-dns',
   checks: ['topology-converged', 'promotion', 'outage-within-budget'],
-  evidence: 'While DNS lookups timed out, a server exited with code 0, 137 or 143',
+  shownBy: 'While DNS lookups timed out, a server exited with code 0, 137 or 143',
   explanation: 'A healthy server was stopped from outside while its DNS lookups timed out',
   matches: (symptoms, context) =>
     context.fault !== null &&
@@ -29,7 +29,9 @@ export const stoppedWithoutDns = {
 export const clientGaveUp = {
   id: 'client-gave-up',
   checks: ['outage-within-budget', 'probe-recovers', 'work-resumes', 'app-survives'],
-  evidence: 'The fault only refused the clients for a while, and the servers were healthy after it',
+  suggestedBy:
+    'The fault only refused the clients for a while, and the servers were healthy after it',
+  toDecide: "read the client's log for its last command and error",
   explanation:
     'Redis accepted clients again after a long outage, but a pod of the app did not resume in time',
   matches: (symptoms, context) =>
@@ -46,7 +48,7 @@ export const clientGaveUp = {
 export const appNeedsFastNetwork = {
   id: 'app-needs-fast-network',
   checks: ['outage-within-budget', 'probe-recovers', 'work-resumes'],
-  evidence: 'Requests failed under a mild network delay, and the servers stayed as they were',
+  shownBy: 'Requests failed under a mild network delay, and the servers stayed as they were',
   explanation:
     'Requests to the app failed or took too long while the replies of Redis were only late',
   matches: (_, { fault, promoted, findings }) =>
@@ -103,7 +105,7 @@ function isLoadAtProxy(context: CauseContext): boolean {
 export const proxyNeedsDns = {
   id: 'proxy-needs-dns',
   checks: ['outage-within-budget'],
-  evidence:
+  shownBy:
     'The load went through a proxy whose DNS lookups timed out, and the master took every direct write meanwhile',
   explanation:
     "The master kept taking writes, but the proxy did not lead to it while the proxy's DNS lookups timed out",
@@ -124,8 +126,9 @@ export const proxyNeedsDns = {
 export const proxyMissesMaster = {
   id: 'proxy-misses-master',
   checks: ['outage-within-budget', 'routes-kept'],
-  evidence:
+  suggestedBy:
     "The load or a client's route went through a proxy, and kept failing although a master took writes and the servers were healthy",
+  toDecide: "see in the proxy's log when it changed its backend",
   explanation: 'The proxy led to the master too late, or not at all',
   matches: (symptoms, context) => {
     if (hasFailed(context, 'topology-converged')) return false;

@@ -14,7 +14,7 @@ import { inAppCode } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
 import { ofKind } from '../../run-index.ts';
 import { readySooner } from '../../warnings/services.ts';
-import { anySymptom, type Cause, has, hasFailed, symptomsOfKind } from '../cause.ts';
+import { anySymptom, type Cause, has, hasFailed, type Matcher, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 import { findWhatStops, ofApp, without } from '../declared.ts';
 import { promotedReplicaCauses } from '../topology/promoted-replica.ts';
@@ -27,11 +27,11 @@ const handOverInHook =
 
 const checks = ['outage-within-budget'] as const;
 
-function persistentErrors(by: 'silence' | 'replica'): Cause['matches'] {
+function persistentErrors(by: 'silence' | 'replica'): Matcher {
   return (symptoms) => symptomsOfKind(symptoms, 'persistent-errors')[0]?.by === by;
 }
 
-function appRestarted(bySignal: boolean): Cause['matches'] {
+function appRestarted(bySignal: boolean): Matcher {
   return (_, { app }) =>
     app?.kind === 'restarted' &&
     wasSignalled(app.exitCode) === bySignal &&
@@ -68,7 +68,8 @@ export const outageCauses = [
   {
     id: 'app-never-served',
     checks,
-    evidence: 'No request was acknowledged before the fault',
+    suggestedBy: 'No request was acknowledged before the fault',
+    toDecide: "read the client's log for its last command and error",
     explanation: 'The app acknowledged no request, even before the fault',
     matches: (_, { findings }) =>
       findings.some(
@@ -83,7 +84,7 @@ export const outageCauses = [
   {
     id: 'new-master-needs-replica',
     checks,
-    evidence:
+    shownBy:
       'After the promotion no write was accepted while the victim was down, and a server answered NOREPLICAS',
     explanation:
       'The new master accepts no writes while a member of its shard is missing, so the shard is down for as long as the pod is, however soon a replica takes over',
@@ -96,7 +97,7 @@ export const outageCauses = [
   {
     id: 'master-needs-replica',
     checks,
-    evidence: 'The master kept running, and answered NOREPLICAS while its replica was down',
+    shownBy: 'The master kept running, and answered NOREPLICAS while its replica was down',
     explanation:
       'The master rejects writes while a replica is missing (min-replicas-to-write), so the shard is down for as long as the replica is',
     matches: anySymptom('no-writes-without-replica'),
@@ -105,7 +106,7 @@ export const outageCauses = [
   {
     id: 'full-coverage-required',
     checks,
-    evidence:
+    shownBy:
       'A whole shard was down, a majority of the masters was left, and they reported cluster_state:fail',
     explanation:
       'The shards that still had their masters stopped too: cluster-require-full-coverage is yes, which is the default',
@@ -123,7 +124,7 @@ export const outageCauses = [
   {
     id: 'no-promotion',
     checks,
-    evidence: 'The promotion check failed for the same fault',
+    shownBy: 'The promotion check failed for the same fault',
     explanation: 'No replica was promoted, so writes had to wait for the pod to come back',
     matches: (_, context) => hasFailed(context, 'promotion'),
     fix: {
@@ -134,7 +135,7 @@ export const outageCauses = [
   {
     id: 'slow-prestop-hook',
     checks,
-    evidence:
+    shownBy:
       'The victim has a preStop hook, writes stopped over 2 s before it exited, and the rest of the outage was within the budget',
     explanation:
       'Writes stopped long before the old master exited: its preStop hook blocks clients and waits, which makes the outage longer than a crash would',
@@ -149,7 +150,7 @@ export const outageCauses = [
   {
     id: 'slow-failure-detection',
     checks,
-    evidence: "Detecting the master's failure alone took longer than --outage-budget",
+    shownBy: "Detecting the master's failure alone took longer than --outage-budget",
     explanation: "The master's failure was detected too late for the outage budget",
     matches: (_, { detectionMs, outageBudgetMs, fault }) =>
       detectionMs !== null &&
@@ -170,7 +171,7 @@ export const outageCauses = [
   {
     id: 'slow-readiness',
     checks: [...checks, 'probe-recovers'],
-    evidence:
+    shownBy:
       "The outage ended when the server's pod became ready, and that wait was most of it or broke the budget",
     explanation:
       'The server took writes, but clients could not reach it until its probes had passed',
@@ -189,7 +190,8 @@ export const outageCauses = [
   {
     id: 'app-requests-hang',
     checks,
-    evidence: 'After Redis recovered, a share of the requests keeps getting no answer',
+    suggestedBy: 'After Redis recovered, a share of the requests keeps getting no answer',
+    toDecide: "read the client's log for its last command and error",
     explanation: 'Redis recovered, but some requests to the app still get no answer',
     matches: persistentErrors('silence'),
     fix: inAppCode(
@@ -199,7 +201,7 @@ export const outageCauses = [
   {
     id: 'app-writes-to-replica',
     checks: [...checks, 'topology-formed', 'probe-recovers'],
-    evidence:
+    shownBy:
       'A share of the requests keeps failing, and the app or Redis reports READONLY for them',
     explanation: "Some of the app's connections lead to a replica, which rejects writes (READONLY)",
     matches: (symptoms, context) =>
@@ -213,7 +215,8 @@ export const outageCauses = [
   {
     id: 'app-restarted',
     checks,
-    evidence: 'During the fault a container of the app restarted with exit code 0, 137 or 143',
+    suggestedBy: 'During the fault a container of the app restarted with exit code 0, 137 or 143',
+    toDecide: "see whether the pod's log or Events name Redis as the reason",
     explanation: "The app's own pods were restarted during the fault",
     matches: appRestarted(true),
     fix: {
@@ -226,7 +229,8 @@ export const outageCauses = [
   {
     id: 'app-crashed',
     checks,
-    evidence: 'During the fault a container of the app restarted with another exit code',
+    suggestedBy: 'During the fault a container of the app restarted with another exit code',
+    toDecide: "see whether the pod's log or Events name Redis as the reason",
     explanation: "The app's own pods crashed during the fault",
     matches: appRestarted(false),
     fix: inAppCode('An error from Redis should fail one request, not the whole process'),
@@ -234,7 +238,7 @@ export const outageCauses = [
   {
     id: 'app-not-ready',
     checks,
-    evidence: "The app's Service had no endpoint for at least half of the outage",
+    shownBy: "The app's Service had no endpoint for at least half of the outage",
     explanation: 'No pod of the app was ready, so its Service had nowhere to send requests',
     // While Redis takes no writes, a ready app would serve none either.
     matches: (symptoms, { app }) =>
@@ -252,7 +256,9 @@ export const outageCauses = [
   {
     id: 'app-waits-for-old-master',
     checks,
-    evidence: 'The new master accepted writes, and the app served none until the victim was back',
+    suggestedBy:
+      'The new master accepted writes, and the app served none until the victim was back',
+    toDecide: "read the client's log for its last command and error",
     explanation:
       'A replica took over and accepted writes, but the app served no request until the lost server was back',
     matches: anySymptom('outage-until-return'),
@@ -262,7 +268,8 @@ export const outageCauses = [
   {
     id: 'app-never-recovers',
     checks,
-    evidence: 'A master accepted writes again, and the app kept failing until the load ended',
+    suggestedBy: 'A master accepted writes again, and the app kept failing until the load ended',
+    toDecide: "read the client's log for its last command and error",
     explanation: 'A master accepted writes again, but the app did not recover',
     matches: anySymptom('outage-after-return'),
     fix: inAppCode(`${discoverMaster}; it must also keep reconnecting`),

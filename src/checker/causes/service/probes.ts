@@ -1,10 +1,10 @@
 import type { ProbeSymptom } from '../../../model/application/probes/symptom.ts';
 import type { Advice } from '../../fixes/advice.ts';
 import { timeoutAdvice } from '../../fixes/timeout-advice.ts';
-import { type Cause, symptomsOfKind } from '../cause.ts';
+import { type Cause, type Matcher, symptomsOfKind } from '../cause.ts';
 import { undecidedText } from './stand-still.ts';
 
-function recovered(how: ProbeSymptom['recovered']): Cause['matches'] {
+function recovered(how: ProbeSymptom['recovered']): Matcher {
   return (symptoms, context) => {
     const [symptom] = symptomsOfKind(symptoms, 'probe-outage');
     if (symptom?.recovered !== how) return false;
@@ -26,7 +26,7 @@ export const probeCauses = [
   {
     id: 'probe-needs-redis',
     checks: ['probe-recovers'],
-    evidence: "A probe recovered with Redis, whose outage exceeded the probe's own budget",
+    shownBy: "A probe recovered with Redis, whose outage exceeded the probe's own budget",
     explanation: "The probe was out while Redis was, and that is longer than the probe's budget",
     matches: recovered('with-redis'),
     fix: advice(
@@ -36,7 +36,8 @@ export const probeCauses = [
   {
     id: 'probe-waited-for-old-master',
     checks: ['probe-recovers'],
-    evidence: 'A probe stayed out after the promotion, until the silent master was released',
+    suggestedBy: 'A probe stayed out after the promotion, until the silent master was released',
+    toDecide: "read the client's log for its last command and error",
     explanation:
       'A new master took writes, but the probe recovered only when the silent one was released; a node that is lost does not come back',
     matches: recovered('at-release'),
@@ -45,7 +46,8 @@ export const probeCauses = [
   {
     id: 'probe-fails-intermittently',
     checks: ['probe-recovers'],
-    evidence: 'A probe kept failing between successes, beyond its budget',
+    suggestedBy: 'A probe kept failing between successes, beyond its budget',
+    toDecide: "read the client's log for its last command and error",
     explanation:
       'Redis took writes, but some tries kept failing, as when only some pods or pooled connections have recovered',
     matches: recovered('partly'),
@@ -56,7 +58,8 @@ export const probeCauses = [
   {
     id: 'probe-not-recovered',
     checks: ['probe-recovers'],
-    evidence: 'A probe had not succeeded again when the watch ended',
+    suggestedBy: 'A probe had not succeeded again when the watch ended',
+    toDecide: "read the client's log for its last command and error",
     explanation: 'The probe did not succeed again while it was watched',
     matches: recovered('never'),
     fix: timeoutAdvice(clients, 'the process that gives this error must outlive a Redis error'),
@@ -64,7 +67,8 @@ export const probeCauses = [
   {
     id: 'probe-recovered-late',
     checks: ['probe-recovers'],
-    evidence: 'A probe succeeded again, but after its budget',
+    suggestedBy: 'A probe succeeded again, but after its budget',
+    toDecide: "read the client's log for its last command and error",
     explanation: 'The probe succeeded again, but too late',
     matches: recovered('late'),
     fix: timeoutAdvice(

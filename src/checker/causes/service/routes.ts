@@ -11,7 +11,7 @@ export const routeCauses = [
   {
     id: 'route-leads-to-replica',
     checks: ['routes-kept'],
-    evidence: "a client's address led only to the master, and now leads to a replica",
+    shownBy: "a client's address led only to the master, and now leads to a replica",
     explanation: "The client's address does not follow the master",
     matches: lostBy('replica', 'mixed'),
     fix: {
@@ -23,7 +23,7 @@ export const routeCauses = [
   {
     id: 'route-refused',
     checks: ['routes-kept'],
-    evidence: "Redis refuses a client's login, database, master name or mode",
+    shownBy: "Redis refuses a client's login, database, master name or mode",
     explanation: "The client's settings no longer fit the server that it reaches",
     matches: lostBy('refused'),
     fix: {
@@ -35,7 +35,7 @@ export const routeCauses = [
   {
     id: 'route-leads-nowhere',
     checks: ['routes-kept'],
-    evidence: "a client's address gives no answer, or the manifests show that it cannot",
+    shownBy: "a client's address gives no answer, or the manifests show that it cannot",
     explanation: "The client's address no longer leads to a server",
     matches: lostBy('unreachable', 'defect'),
     fix: {
@@ -47,7 +47,7 @@ export const routeCauses = [
   {
     id: 'route-follows-late',
     checks: ['routes-kept'],
-    evidence:
+    shownBy:
       "new connections to a client's address could not write for longer than the budget, and the load could",
     explanation: "The client's address led to no master for long after Redis took writes again",
     matches: lostBy('late'),

@@ -1,9 +1,9 @@
 import { quotedReply } from '../../../expectations/workloads/redis-error.ts';
 import { inAppCode } from '../../fixes/shared-advice.ts';
-import { type Cause, has, symptomsOfKind } from '../cause.ts';
+import { type Cause, has, type Matcher, symptomsOfKind } from '../cause.ts';
 
 /** Matches an app that kept failing while Redis answered with one of these errors. */
-function appFailsWith(...names: readonly string[]): Cause['matches'] {
+function appFailsWith(...names: readonly string[]): Matcher {
   return (symptoms, context) => {
     const [probe] = symptomsOfKind(symptoms, 'probe-outage');
     // A probe that recovered may have met such an error only in passing.
@@ -21,7 +21,7 @@ function appFailsWith(...names: readonly string[]): Cause['matches'] {
 }
 
 /** Matches requests that Redis refused with one of these errors, before or after a fault. */
-export function refusedWith(...names: readonly string[]): Cause['matches'] {
+export function refusedWith(...names: readonly string[]): Matcher {
   return (symptoms, context) =>
     appFailsWith(...names)(symptoms, context) ||
     symptomsOfKind(symptoms, 'requests-refused').some(({ error }) => names.includes(error));
@@ -34,7 +34,7 @@ export const serverErrorCauses = [
   {
     id: 'script-cache-lost',
     checks,
-    evidence:
+    shownBy:
       'The app kept failing, and Redis counted NOSCRIPT errors for at least a quarter of those requests, or a probe quoted one',
     explanation:
       'The app calls a script by its hash (EVALSHA), and the server no longer has it: the script cache is empty after a restart, and may be after a failover',
@@ -46,7 +46,7 @@ export const serverErrorCauses = [
   {
     id: 'app-does-not-log-in-again',
     checks,
-    evidence:
+    shownBy:
       'The app kept failing, and Redis counted NOAUTH errors for at least a quarter of those requests, or a probe quoted one',
     explanation: 'The app reaches Redis again, on connections that have not logged in',
     matches: appFailsWith('NOAUTH'),
@@ -57,7 +57,7 @@ export const serverErrorCauses = [
   {
     id: 'app-login-refused',
     checks: [...checks, 'topology-formed'],
-    evidence: 'The app kept failing, and Redis answered WRONGPASS, NOAUTH or NOPERM',
+    shownBy: 'The app kept failing, and Redis answered WRONGPASS, NOAUTH or NOPERM',
     explanation: "Redis rejects the app's login, or a command that its user may not run",
     matches: refusedWith('WRONGPASS', 'NOAUTH', 'NOPERM'),
     fix: inAppCode(

@@ -49,7 +49,7 @@ export const standStillCauses = [
   {
     id: 'workload-reconnected-late',
     checks: ['outage-within-budget', 'probe-recovers'],
-    evidence:
+    shownBy:
       'Redis was writable in time, and one workload alone had not reached the new master while the outage lasted',
     explanation: 'One workload was not connected to the new master while the outage lasted',
     matches: (_, { stalledWorkload, check }) =>
@@ -73,8 +73,9 @@ export const standStillCauses = [
   {
     id: 'stalled-workload-unknown',
     checks: ['outage-within-budget'],
-    evidence:
+    suggestedBy:
       'Redis was writable in time, a workload other than the app used the old master, and the connections single out none',
+    toDecide: "read the client's log for its last command and error",
     explanation:
       'Redis was writable in time, but the connections do not show whether the app or another workload stood still',
     matches: (_, { stalledWorkload, frequentErrors }) => {

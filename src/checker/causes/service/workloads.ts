@@ -1,10 +1,10 @@
 import { isLoginRefusal } from '../../../expectations/workloads/redis-error.ts';
 import type { WorkloadSymptom } from '../../../model/application/workload.ts';
 import type { Advice } from '../../fixes/advice.ts';
-import { type Cause, symptomsOfKind } from '../cause.ts';
+import { type Cause, type Matcher, symptomsOfKind } from '../cause.ts';
 import { ofDownWorkload, without } from '../declared.ts';
 
-function wentDown(how: WorkloadSymptom['how']): Cause['matches'] {
+function wentDown(how: WorkloadSymptom['how']): Matcher {
   return (symptoms) => symptomsOfKind(symptoms, 'workload-down')[0]?.how === how;
 }
 
@@ -29,7 +29,8 @@ export const workloadCauses = [
   {
     id: 'job-failed',
     checks: ['app-survives'],
-    evidence: 'A Job ran at the fault or after it, and Kubernetes marked it as failed',
+    suggestedBy: 'A Job ran at the fault or after it, and Kubernetes marked it as failed',
+    toDecide: "see whether the pod's log or Events name Redis as the reason",
     explanation: 'The Job ran during or after the fault, and Kubernetes gave it up',
     matches: wentDown('job-failed'),
     fix: inThatWorkload(
@@ -39,8 +40,7 @@ export const workloadCauses = [
   {
     id: 'workload-in-back-off',
     checks: ['app-survives'],
-    evidence:
-      'A container exited before Redis recovered, and was not started again by the deadline',
+    shownBy: 'A container exited before Redis recovered, and was not started again by the deadline',
     explanation:
       'It exited during the fault, and Kubernetes waits longer before each restart, up to minutes. It may well run once it is started',
     matches: wentDown('back-off'),
@@ -52,7 +52,7 @@ export const workloadCauses = [
   {
     id: 'workload-exited',
     checks: ['app-survives'],
-    evidence: 'A container exited after Redis had recovered, or is never restarted',
+    shownBy: 'A container exited after Redis had recovered, or is never restarted',
     explanation: 'It has exited since the fault, and does not stay up again',
     matches: wentDown('crashing'),
     fix: inThatWorkload(
@@ -62,7 +62,9 @@ export const workloadCauses = [
   {
     id: 'workload-not-ready',
     checks: ['app-survives'],
-    evidence: 'A pod is not ready at the deadline, or was not for as long as a master was silent',
+    suggestedBy:
+      'A pod is not ready at the deadline, or was not for as long as a master was silent',
+    toDecide: "see whether the pod's log or Events name Redis as the reason",
     explanation: 'Redis has recovered, but the pod is not ready again',
     matches: wentDown('not-ready'),
     fix: inThatWorkload(
@@ -74,7 +76,7 @@ export const workloadCauses = [
     id: 'workload-refused',
     checks: ['app-survives'],
     headline: 'Redis kept refusing one of your workloads',
-    evidence: "A pod's own log shows that Redis still refuses its commands after the recovery",
+    shownBy: "A pod's own log shows that Redis still refuses its commands after the recovery",
     explanation: 'Redis is healthy, but answers this client with an error',
     matches: wentDown('refused'),
     fix: inThatWorkload("Correct what the error in the client's log names"),

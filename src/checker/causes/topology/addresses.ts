@@ -1,11 +1,11 @@
 import * as remedies from '../../../remedy/remedies.ts';
 import { atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
 import { rewriteAddress } from '../../fixes/shared-advice.ts';
-import { type Cause, firstSymptom, has, symptomsOfKind } from '../cause.ts';
+import { type Cause, firstSymptom, has, type Matcher, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 
 /** Matches the address that a server gives for itself, at the start or after the fault. */
-function ownAddress(pattern: RegExp): Cause['matches'] {
+function ownAddress(pattern: RegExp): Matcher {
   return (symptoms, { violations }) =>
     symptomsOfKind([...symptoms, ...violations], 'own-address').some(({ own }) =>
       pattern.test(own),
@@ -34,7 +34,7 @@ export const addressCauses = [
   {
     id: 'no-endpoint-announced',
     checks: ['topology-formed'],
-    evidence: 'CLUSTER SLOTS has a node without a host',
+    shownBy: 'CLUSTER SLOTS has a node without a host',
     explanation: 'Clients are given no address for a node, so they keep asking the same server',
     matches: (symptoms) =>
       symptomsOfKind(symptoms, 'clients-astray').some(({ address }) => address.startsWith(':')),
@@ -48,7 +48,7 @@ export const addressCauses = [
   {
     id: 'placeholder-address',
     checks: ['topology-formed', 'ip-rewrite'],
-    evidence: "A node's own address contains $, { or }",
+    shownBy: "A node's own address contains $, { or }",
     explanation:
       'The start script wrote its placeholder instead of the address, and Redis accepts that',
     matches: ownAddress(/[{}$]/),
@@ -61,7 +61,7 @@ export const addressCauses = [
   {
     id: 'partial-address-rewrite',
     checks: ['ip-rewrite'],
-    evidence: "A node's own address has more than four octets",
+    shownBy: "A node's own address has more than four octets",
     explanation:
       "The start script's pattern covers only three of the four octets, so the address gets longer with every restart",
     matches: ownAddress(/^(\d+\.){4,}\d+:/),
@@ -73,7 +73,7 @@ export const addressCauses = [
   {
     id: 'stale-announced-address',
     checks: ['ip-rewrite', 'topology-converged'],
-    evidence: 'A node gives a wrong address for itself, and its peers list the same one',
+    shownBy: 'A node gives a wrong address for itself, and its peers list the same one',
     explanation: 'The pod announces an address that it does not have, and its peers believe it',
     // Peers learn a new address by themselves, unless the server keeps announcing the old one.
     matches: (_, { violations }) =>
@@ -93,7 +93,7 @@ export const addressCauses = [
   {
     id: 'address-not-rewritten',
     checks: ['ip-rewrite'],
-    evidence: 'A node gives for itself the address that a victim had before the fault',
+    shownBy: 'A node gives for itself the address that a victim had before the fault',
     explanation:
       "The pod's old address stayed in nodes.conf: Redis never corrects its own address, and as a master it gives the old one to clients",
     matches: (_, context) =>
@@ -106,7 +106,7 @@ export const addressCauses = [
   {
     id: 'all-addresses-rewritten',
     checks: ['ip-rewrite', 'topology-converged', 'replication-restored', 'one-owner'],
-    evidence: 'A pod lists several other nodes under one wrong address',
+    shownBy: 'A pod lists several other nodes under one wrong address',
     explanation:
       "The start script rewrites every node's address, not only the pod's own, so the pod looks for all its peers at one address",
     matches: (_, { violations }) => {
@@ -123,7 +123,7 @@ export const addressCauses = [
   {
     id: 'all-addresses-changed',
     checks: ['topology-converged', 'ip-rewrite', 'slots-covered', 'one-owner'],
-    evidence: 'Every pod has a wrong address for a peer, and no node is new',
+    shownBy: 'Every pod has a wrong address for a peer, and no node is new',
     explanation:
       'All pods got new addresses at once, so every stored peer address is stale and no node can tell the others',
     matches: (_, { violations, fault }) => {
@@ -144,7 +144,7 @@ export const addressCauses = [
   {
     id: 'unreachable-announced-address',
     checks: ['topology-formed', 'ip-rewrite'],
-    evidence:
+    shownBy:
       'The address that clients are given for a node does not lead to it, and no node is new',
     explanation: 'Clients are sent to an address that does not lead to the node',
     matches: (symptoms, context) =>

@@ -29,7 +29,7 @@ export const membershipCauses = [
   {
     id: 'volume-deleted',
     checks: [...checks, 'ip-rewrite'],
-    evidence: 'The fault deleted the claim, and the pod has a new node id',
+    shownBy: 'The fault deleted the claim, and the pod has a new node id',
     explanation: 'The fault deleted the volume too, so the pod came back as an empty new node',
     matches: (_, { violations, fault }) =>
       has(violations, 'other-node') && fault !== null && Boolean(traitsOf(fault.name).takesClaim),
@@ -46,7 +46,7 @@ export const membershipCauses = [
   {
     id: 'old-node-not-forgotten',
     checks: [...checks, 'ip-rewrite'],
-    evidence: 'A pod has a new node id, and a node lists more nodes than there are pods',
+    shownBy: 'A pod has a new node id, and a node lists more nodes than there are pods',
     explanation: 'The pod rejoined as a new node, and its old node is still listed as failed',
     matches: (_, { violations }) =>
       has(violations, 'other-node') &&
@@ -61,7 +61,7 @@ export const membershipCauses = [
   {
     id: 'empty-node-claims-slots',
     checks: [...checks, 'ip-rewrite'],
-    evidence:
+    shownBy:
       'A replaced pod without a persistent data directory has a new node id, and two masters claim the same slots',
     explanation:
       'The pod came back as an empty new node, and was given slots that another master has: both accept writes for them. An empty node claims no slots by itself',
@@ -80,7 +80,7 @@ export const membershipCauses = [
   {
     id: 'nodes-conf-lost-data-kept',
     checks: [...checks, 'ip-rewrite'],
-    evidence: 'A pod has a new node id, and two masters claim the same slots',
+    shownBy: 'A pod has a new node id, and two masters claim the same slots',
     explanation:
       'The pod lost nodes.conf and came back as a new node with slots that another master has: both accept writes for them. A new node claims the slots of any keys that it loads',
     matches: (_, { violations }) =>
@@ -96,7 +96,7 @@ export const membershipCauses = [
   {
     id: 'nodes-conf-lost',
     checks: [...checks, 'ip-rewrite'],
-    evidence: 'A pod has a new node id',
+    shownBy: 'A pod has a new node id',
     explanation: 'The pod lost nodes.conf, so it came back as a new node that no other node knows',
     matches: (_, { violations }) => has(violations, 'other-node'),
     fix: {
@@ -110,7 +110,7 @@ export const membershipCauses = [
   {
     id: 'node-removed',
     checks,
-    evidence: 'A node lists fewer nodes than before, and no node id changed',
+    shownBy: 'A node lists fewer nodes than before, and no node id changed',
     explanation:
       'Nodes were removed from the cluster and not added again. Redis never forgets a node by itself',
     matches: (_, { violations }) =>
@@ -125,7 +125,8 @@ export const membershipCauses = [
   {
     id: 'split-brain',
     checks: ['slots-covered', 'one-owner'],
-    evidence: 'Two masters claim the same slots, or a key has two owners or values',
+    suggestedBy: 'Two masters claim the same slots, or a key has two owners or values',
+    toDecide: "see in the servers' logs how each became a master",
     explanation:
       'Split brain: two masters accept writes for the same keys, so the value that a client gets depends on the pod that it asks',
     matches: (symptoms) => has(symptoms, 'slots-claimed-twice', 'split-brain'),
@@ -152,7 +153,7 @@ export const membershipCauses = [
   {
     id: 'password-mismatch',
     checks,
-    evidence: 'After the fault a server rejects the password that worked before it',
+    shownBy: 'After the fault a server rejects the password that worked before it',
     explanation:
       'A server came back with a different password than the others, so clients cannot log in to it',
     matches: (_, { violations }) =>

@@ -4,12 +4,12 @@ import { type Concentration, concentrations } from '../../../topology/concentrat
 import { inWorkload } from '../../fixes/advice.ts';
 import { spreadSentinels } from '../../fixes/shared-advice.ts';
 import { lostPower } from '../../lost-power.ts';
-import { type Cause, hasFailed } from '../cause.ts';
+import { type Cause, hasFailed, type Matcher } from '../cause.ts';
 
 const checks = ['promotion', 'outage-within-budget'] as const;
 
 /** Matches when nothing was promoted and the node or zone that lost power held such a group. */
-function lostTogether(of: Concentration['of'], level?: FailureDomain): Cause['matches'] {
+function lostTogether(of: Concentration['of'], level?: FailureDomain): Matcher {
   return (_, context) => {
     const { fault } = context;
     if (fault === null || !hasFailed(context, 'promotion')) return false;
@@ -28,7 +28,7 @@ export const placementCauses = [
   {
     id: 'shard-on-one-node',
     checks,
-    evidence: 'The lost node held a master and all its replicas, and there were other nodes',
+    shownBy: 'The lost node held a master and all its replicas, and there were other nodes',
     explanation: 'A master and all its replicas were on the lost node, so none could take over',
     matches: lostTogether('shard', 'node'),
     fix: {
@@ -41,7 +41,7 @@ export const placementCauses = [
   {
     id: 'shard-in-one-zone',
     checks,
-    evidence: 'The lost zone held a master and all its replicas, and there were other zones',
+    shownBy: 'The lost zone held a master and all its replicas, and there were other zones',
     explanation: 'A master and all its replicas were in the lost zone, so none could take over',
     matches: lostTogether('shard', 'zone'),
     fix: {
@@ -54,7 +54,7 @@ export const placementCauses = [
   {
     id: 'sentinels-lost-together',
     checks: ['promotion'],
-    evidence: 'The lost node or zone held so many Sentinels that the rest cannot elect a leader',
+    shownBy: 'The lost node or zone held so many Sentinels that the rest cannot elect a leader',
     explanation: 'Too many Sentinels shared the lost node or zone for the rest to start a failover',
     matches: lostTogether('sentinels'),
     fix: spreadSentinels,

@@ -2,7 +2,7 @@ import { redisConf } from '../../../model/verdict/fix.ts';
 import * as remedies from '../../../remedy/remedies.ts';
 import { inConfig } from '../../fixes/advice.ts';
 import type { PromotedDifference } from '../../profile/replica-differences.ts';
-import { type Cause, has } from '../cause.ts';
+import { type Cause, has, type Matcher } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 
 const checks = ['outage-within-budget'] as const;
@@ -17,7 +17,7 @@ export function differenceText(
 }
 
 /** A difference explains only an outage that went on after the promotion. */
-function appFailsWith(matches: (difference: PromotedDifference) => boolean): Cause['matches'] {
+function appFailsWith(matches: (difference: PromotedDifference) => boolean): Matcher {
   return (symptoms, context) =>
     (context.app !== null ||
       has(symptoms, 'outage-after-return', 'outage-until-return', 'persistent-errors')) &&
@@ -29,7 +29,7 @@ export const promotedReplicaCauses = [
   {
     id: 'new-master-rejects-user',
     checks,
-    evidence:
+    shownBy:
       'The app kept failing, and the ACL LOG of the new master names a user that it lacks or that has other rules than on the old master',
     explanation: 'The new master rejects an ACL user that the old master accepted',
     matches: appFailsWith(({ about, rejected }) => about === 'user' && rejected),
@@ -43,7 +43,7 @@ export const promotedReplicaCauses = [
   {
     id: 'new-master-out-of-memory',
     checks,
-    evidence:
+    shownBy:
       'The new master answered OOM, and its maxmemory or maxmemory-policy differs from the old master’s',
     explanation: 'The new master rejects writes with OOM. A replica ignores its maxmemory',
     matches: (_, context) =>
@@ -57,7 +57,7 @@ export const promotedReplicaCauses = [
   {
     id: 'new-master-lacks-commands',
     checks,
-    evidence:
+    shownBy:
       'The app kept failing, and the new master lacks a module or function library of the old master',
     explanation: 'The app kept failing, and the new master lacks commands that the old master had',
     matches: appFailsWith(({ about }) => about === 'module' || about === 'function'),

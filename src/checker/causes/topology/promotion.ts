@@ -9,7 +9,14 @@ import {
   sentinelWorkload,
 } from '../../fixes/advice.ts';
 import { addReplica } from '../../fixes/shared-advice.ts';
-import { anySymptom, type Cause, has, relatedSymptoms, symptomsOfKind } from '../cause.ts';
+import {
+  anySymptom,
+  type Cause,
+  has,
+  type Matcher,
+  relatedSymptoms,
+  symptomsOfKind,
+} from '../cause.ts';
 import { affectedShards, type CauseContext } from '../context.ts';
 import { lacksSetting } from '../declared.ts';
 
@@ -41,7 +48,7 @@ export const promotionCauses = [
   {
     id: 'no-replica-in-sync',
     checks,
-    evidence: "The victim's shard had no replica in sync before the fault",
+    shownBy: "The victim's shard had no replica in sync before the fault",
     explanation: 'There was no replica in sync to take over',
     matches: (_, { fault }) => affectedShards(fault).some(({ replicas }) => replicas === 0),
     fix: addReplica,
@@ -49,7 +56,7 @@ export const promotionCauses = [
   {
     id: 'replica-no-failover',
     checks: [...checks, 'replica-eligible'],
-    evidence: 'Every replica of the master has the flag nofailover',
+    shownBy: 'Every replica of the master has the flag nofailover',
     explanation:
       'The replicas are configured never to take over: cluster-replica-no-failover is yes',
     matches: barredBy('cluster-replica-no-failover yes'),
@@ -62,7 +69,7 @@ export const promotionCauses = [
   {
     id: 'sentinel-quorum-lost',
     checks,
-    evidence: 'Fewer Sentinels survived the fault than an election needs',
+    shownBy: 'Fewer Sentinels survived the fault than an election needs',
     explanation: 'Too few Sentinels were left to elect a leader for the failover',
     matches: (_, { fault }) => (fault && tooFewVotes(fault)) ?? false,
     fix: {
@@ -76,7 +83,7 @@ export const promotionCauses = [
   {
     id: 'replica-priority-zero',
     checks: [...checks, 'replica-eligible'],
-    evidence: 'The Sentinels list every replica of the master with priority 0',
+    shownBy: 'The Sentinels list every replica of the master with priority 0',
     explanation: 'No replica may take over: the replica-priority of each is 0',
     matches: barredBy('replica-priority 0'),
     fix: {
@@ -88,7 +95,7 @@ export const promotionCauses = [
   {
     id: 'master-majority-lost',
     checks,
-    evidence: 'The fault left no majority of the masters',
+    shownBy: 'The fault left no majority of the masters',
     explanation: 'Too few masters were left to elect a replica',
     matches: (_, { fault }) => (fault && tooFewMasters(fault)) ?? false,
     fix: {
@@ -101,7 +108,7 @@ export const promotionCauses = [
   {
     id: 'replicas-too-stale',
     checks,
-    evidence: 'Sentinels were in TILT mode, and then logged -failover-abort-no-good-slave',
+    shownBy: 'Sentinels were in TILT mode, and then logged -failover-abort-no-good-slave',
     explanation:
       'The Sentinels were in TILT mode, and marked the master as down only afterwards. By then its replicas had been without it for more than ten times down-after-milliseconds, so they promote none of them',
     matches: (symptoms, { repeats = [] }) =>
@@ -116,7 +123,8 @@ export const promotionCauses = [
   {
     id: 'sentinel-tilt',
     checks,
-    evidence: 'Sentinels were in TILT mode during the fault, while this machine kept running',
+    suggestedBy: 'Sentinels were in TILT mode during the fault, while this machine kept running',
+    toDecide: "time a DNS lookup in a Sentinel's pod, and see whether its CPU is throttled",
     explanation:
       'The Sentinels were repeatedly blocked for seconds. Each time they enter TILT mode and start no failover for 30 s',
     matches: anySymptom('tilt'),
@@ -126,7 +134,9 @@ export const promotionCauses = [
   {
     id: 'promotion-refused',
     checks,
-    evidence: 'Sentinels promoted nothing, and a replica counted EXECABORT',
+    suggestedBy: 'Sentinels promoted nothing, and a replica counted EXECABORT',
+    toDecide:
+      "send SLAVEOF, CONFIG REWRITE and CLIENT KILL to a test replica as the Sentinels' user",
     explanation:
       'A replica aborted transactions. A Sentinel promotes with one that has SLAVEOF, CONFIG REWRITE and CLIENT KILL, so one of these is probably renamed or denied',
     matches: (_, { fault, topologyVariant, diagnosis }) =>
@@ -145,7 +155,7 @@ export const promotionCauses = [
   {
     id: 'sentinel-tilt-stale-replica',
     checks: ['replication-restored'],
-    evidence:
+    shownBy:
       'A replication link is down, and the Sentinels were in TILT mode during the same fault',
     explanation: 'The Sentinels were in TILT mode, in which they reconfigure no replica',
     matches: (symptoms, context) =>
@@ -155,7 +165,7 @@ export const promotionCauses = [
   },
 ] as const satisfies readonly Cause[];
 
-function barredBy(setting: Candidates['setting']): Cause['matches'] {
+function barredBy(setting: Candidates['setting']): Matcher {
   return (symptoms, { fault }) =>
     [...symptomsOfKind(symptoms, 'replicas-barred'), ...(fault ? barredVictims(fault) : [])].some(
       (one) => one.setting === setting,

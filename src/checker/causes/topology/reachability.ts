@@ -238,7 +238,7 @@ const announcers: Readonly<
 export const policyBlocksJob = {
   id: 'network-policy-blocks-job',
   checks: ['topology-formed'],
-  evidence:
+  shownBy:
     "The set-up's NetworkPolicies keep its forming Job from the servers, and no server has joined another",
   explanation: 'The Job that forms the set-up cannot connect to the servers',
   headline: 'A NetworkPolicy kept the forming Job from the servers',
@@ -261,7 +261,7 @@ export const policyBlocksJob = {
 export const policyBlocksProxy = {
   id: 'network-policy-blocks-proxy',
   checks: ['topology-formed'],
-  evidence:
+  shownBy:
     "The set-up's NetworkPolicies keep its proxy from the servers or from DNS, and the proxy runs but serves no connection",
   explanation: 'The proxy cannot connect to the servers',
   headline: 'A NetworkPolicy kept the proxy from the servers',
@@ -288,7 +288,7 @@ export const reachabilityCauses = [
   {
     id: 'network-policy-blocks-peers',
     checks,
-    evidence:
+    shownBy:
       "The set-up's NetworkPolicies do not allow a connection that the servers need, and they lack it",
     explanation: 'The servers cannot connect to each other',
     headline: 'A NetworkPolicy kept the servers apart',
@@ -319,7 +319,7 @@ export const reachabilityCauses = [
   {
     id: 'peers-cannot-use-announced-address',
     checks,
-    evidence:
+    shownBy:
       "A running server announces an address other than its pod's, and no peer reaches it there",
     explanation: 'A server announces an address at which its peers do not reach it',
     matches: (symptoms, context) => {

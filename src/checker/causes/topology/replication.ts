@@ -113,7 +113,7 @@ export const replicationCauses = [
   {
     id: 'server-listed-twice',
     checks: [...checksOfLink, 'no-ghosts'],
-    evidence: 'A Sentinel lists one pod under two addresses',
+    shownBy: 'A Sentinel lists one pod under two addresses',
     explanation:
       'The Sentinels know one server under two names, such as its host name and its address, and treat it as two. When they promote it they also make it a replica of itself, and then no server accepts writes',
     matches: (symptoms, context) =>
@@ -137,7 +137,7 @@ export const replicationCauses = [
   {
     id: 'replica-of-itself',
     checks: checksOfLink,
-    evidence: 'A server replicates from its own address',
+    shownBy: 'A server replicates from its own address',
     explanation:
       'A server was made a replica of itself, so it accepts no writes and receives no data',
     matches: (symptoms, context) => has(withLinksOfUnready(symptoms, context), 'follows-itself'),
@@ -155,7 +155,7 @@ export const replicationCauses = [
   {
     id: 'replica-has-old-master-address',
     checks: checksOfLink,
-    evidence: 'After the fault a replica connects to an address that its master does not have',
+    shownBy: 'After the fault a replica connects to an address that its master does not have',
     explanation:
       "The replica still connects to its master's old address. When both were down together, Redis never tells it the new one",
     matches: (symptoms, context) =>
@@ -169,7 +169,7 @@ export const replicationCauses = [
   {
     id: 'replica-follows-missing-master',
     checks: checksOfLink,
-    evidence: "A replica's link is down, and its master's address leads to no live pod",
+    shownBy: "A replica's link is down, and its master's address leads to no live pod",
     explanation:
       'The replica connects to an address that no Redis pod has any more, and was not given the new master',
     matches: (symptoms, context) =>
@@ -188,7 +188,7 @@ export const replicationCauses = [
       'app-survives',
       'metrics',
     ],
-    evidence: 'A server answered "max number of clients reached"',
+    shownBy: 'A server answered "max number of clients reached"',
     explanation:
       'The servers are at maxclients, so they reject every new connection, from replicas too',
     matches: (_, { atMaxClients }) => atMaxClients,
@@ -201,7 +201,7 @@ export const replicationCauses = [
   {
     id: 'replica-follows-dead-master',
     checks: checksOfLink,
-    evidence: "A replica's link is down, and its master is unreachable",
+    shownBy: "A replica's link is down, and its master is unreachable",
     explanation: 'The replica still follows a master that does not answer, and was given no other',
     matches: (symptoms, context) =>
       symptomsOfKind(withLinksOfUnready(symptoms, context), 'link-down').some(({ master }) =>
@@ -214,7 +214,7 @@ export const replicationCauses = [
   {
     id: 'replica-cannot-sync',
     checks: [...checks, 'topology-formed', 'topology-converged'],
-    evidence: "A replica's link to its master stays down",
+    shownBy: "A replica's link to its master stays down",
     explanation: 'A replica cannot sync from its master, so it cannot replace it',
     matches: (symptoms, context) => {
       const isDown =
@@ -229,6 +229,10 @@ export const replicationCauses = [
       if (address !== null) return `It cannot connect to ${address}`;
       return !context.hasPassword || hasReplicaLog(context) || 'The servers require a password';
     },
+    doubt: (context) =>
+      syncRefusal(syncLines(context)) || unusableMasterAddress(context)
+        ? null
+        : "read the replica's log for its master's reply",
     fix: {
       summary: "Correct what the replica's log names as the reason why the sync fails",
       snippet: shell('# in the report folder', "grep -riE 'master|sync' logs"),
@@ -248,7 +252,7 @@ export const replicationCauses = [
   {
     id: 'no-replicas',
     checks: ['topology-formed'],
-    evidence: 'A master has no replica, and no replica has its link down',
+    shownBy: 'A master has no replica, and no replica has its link down',
     explanation: 'A master has no replica, so nothing can replace it',
     matches: anySymptom(...unreplicated),
     fix: addReplica,
@@ -256,7 +260,7 @@ export const replicationCauses = [
   {
     id: 'independent-masters',
     checks: ['topology-formed'],
-    evidence: 'Several pods of one workload are masters before the fault',
+    shownBy: 'Several pods of one workload are masters before the fault',
     explanation: 'The pods are separate Redis servers, not copies of one',
     matches: anySymptom('too-many-masters'),
     fix: {
@@ -274,7 +278,7 @@ export const replicationCauses = [
   {
     id: 'old-master-not-demoted',
     checks: [...checks, 'single-master'],
-    evidence: 'There are more masters at the end of the fault than before it',
+    shownBy: 'There are more masters at the end of the fault than before it',
     explanation:
       'Split brain: the old master is not a replica of the new one, so both accept writes, and those of one are lost when it becomes a replica',
     matches: (symptoms, { violations }) =>

@@ -2,9 +2,9 @@ import { redisConf, shell } from '../../../model/verdict/fix.ts';
 import * as remedies from '../../../remedy/remedies.ts';
 import { atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
-import { type Cause, symptomsOfKind } from '../cause.ts';
+import { type Cause, type Matcher, symptomsOfKind } from '../cause.ts';
 
-function exporterReports(up: boolean | null): Cause['matches'] {
+function exporterReports(up: boolean | null): Matcher {
   return (symptoms) => symptomsOfKind(symptoms, 'exporter-wrong').some((one) => one.up === up);
 }
 
@@ -17,7 +17,7 @@ export const securityAndMetricsCauses = [
   {
     id: 'password-not-required',
     checks: ['auth-enforced'],
-    evidence: 'A server accepted a command without a password',
+    shownBy: 'A server accepted a command without a password',
     explanation: 'A client without a password can run commands: requirepass is missing in that pod',
     matches: (_, { accepted }) => accepted.includes('no-password'),
     fix: {
@@ -34,7 +34,7 @@ export const securityAndMetricsCauses = [
   {
     id: 'tls-not-required',
     checks: ['auth-enforced'],
-    evidence: 'A server answered a connection without TLS on its TLS port',
+    shownBy: 'A server answered a connection without TLS on its TLS port',
     explanation: 'A server accepts unencrypted connections on the port that should use TLS',
     matches: (_, { accepted }) => accepted.includes('no-tls'),
     fix: {
@@ -46,7 +46,8 @@ export const securityAndMetricsCauses = [
   {
     id: 'exporter-cannot-connect',
     checks: ['metrics'],
-    evidence: 'The exporter reports redis_up 0 for a server that answers',
+    suggestedBy: 'The exporter reports redis_up 0 for a server that answers',
+    toDecide: "send PING from the exporter's container, with its address and password",
     explanation: 'The exporter cannot query a running server',
     matches: (symptoms, context) =>
       exporterReports(false)(symptoms, context) &&
@@ -65,7 +66,7 @@ export const securityAndMetricsCauses = [
   {
     id: 'exporter-reports-other-server',
     checks: ['metrics'],
-    evidence: 'The exporter reports a different role than the server in its pod',
+    shownBy: 'The exporter reports a different role than the server in its pod',
     explanation: 'The exporter reports on a server other than the one in its pod',
     matches: exporterReports(true),
     fix: {
@@ -77,7 +78,7 @@ export const securityAndMetricsCauses = [
   {
     id: 'exporter-down',
     checks: ['metrics'],
-    evidence: 'The exporter reports no redis_up',
+    shownBy: 'The exporter reports no redis_up',
     explanation: 'The exporter is down, so no alert fires when this server fails',
     matches: exporterReports(null),
     fix: {

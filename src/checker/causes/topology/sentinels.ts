@@ -46,7 +46,7 @@ export const sentinelCauses = [
   {
     id: 'duplicate-sentinel-id',
     checks: ['topology-formed', 'sentinels-agree'],
-    evidence: 'Several Sentinels report the same id',
+    shownBy: 'Several Sentinels report the same id',
     explanation:
       'Several Sentinels have the same id, so each mistakes the others for itself. None can get a majority, and no replica is ever promoted',
     matches: anySymptom('same-sentinel-id'),
@@ -59,7 +59,7 @@ export const sentinelCauses = [
   {
     id: 'sentinel-master-names-differ',
     checks: ['topology-formed'],
-    evidence: 'A Sentinel does not know a master name that another monitors',
+    shownBy: 'A Sentinel does not know a master name that another monitors',
     explanation:
       'The Sentinels monitor the master under different names, so they do not discover each other and none gets a majority',
     matches: anySymptom('knows-no-master'),
@@ -71,7 +71,7 @@ export const sentinelCauses = [
   {
     id: 'sentinels-below-quorum',
     checks: ['topology-formed'],
-    evidence: 'A Sentinel reaches fewer Sentinels than its quorum',
+    shownBy: 'A Sentinel reaches fewer Sentinels than its quorum',
     explanation:
       'The Sentinels reach fewer of each other than their quorum requires, so they can never replace a master',
     matches: anySymptom('below-quorum'),
@@ -85,7 +85,7 @@ export const sentinelCauses = [
   {
     id: 'sentinel-cannot-reach-master',
     checks: ['topology-formed'],
-    evidence: 'Before the fault a Sentinel flags its master as down or disconnected',
+    shownBy: 'Before the fault a Sentinel flags its master as down or disconnected',
     explanation: 'The Sentinels get no valid answer from the master that they monitor',
     matches: (_, { world, hasPassword }) =>
       [...world.sentinels.values()]
@@ -103,6 +103,10 @@ export const sentinelCauses = [
             at: atSentinelSetting('monitor'),
           }
         : null,
+    doubt: (context) =>
+      portMismatch(context)
+        ? null
+        : "send PING from a Sentinel's pod, with the address and password of its configuration",
     fix: {
       summary: 'Check the address in sentinel monitor',
       remedy: remedies.sentinelHostNames,
@@ -118,7 +122,7 @@ export const sentinelCauses = [
   {
     id: 'sentinel-names-old-address',
     checks: ['sentinels-agree', 'no-ghosts', 'one-owner'],
-    evidence: 'The master that a Sentinel names is no live pod',
+    shownBy: 'The master that a Sentinel names is no live pod',
     explanation:
       'Sentinels send clients to an address that no Redis pod has any more: they know servers by address, and a recreated pod has a new one',
     matches: (symptoms, context) => {
@@ -132,7 +136,7 @@ export const sentinelCauses = [
   {
     id: 'sentinel-failover-missing',
     checks: ['sentinels-agree'],
-    evidence: 'A Sentinel flags the master s_down, and no replica was promoted during this fault',
+    shownBy: 'A Sentinel flags the master s_down, and no replica was promoted during this fault',
     explanation: 'The Sentinels see that the master is down, and have not replaced it',
     matches: (symptoms, { promoted }) =>
       !promoted &&
@@ -150,7 +154,8 @@ export const sentinelCauses = [
   {
     id: 'replica-unknown-to-sentinel',
     checks: ['no-ghosts'],
-    evidence: 'A Sentinel lists fewer live replicas than there are',
+    suggestedBy: 'A Sentinel lists fewer live replicas than there are',
+    toDecide: 'compare the master and the addresses in SENTINEL MASTER on each Sentinel',
     explanation:
       'A Sentinel does not know every replica, and never promotes one that it does not know',
     matches: (symptoms) =>
@@ -167,7 +172,7 @@ export const sentinelCauses = [
   {
     id: 'stale-sentinel-entries',
     checks: ['no-ghosts'],
-    evidence: 'A Sentinel lists a Sentinel that no longer exists',
+    shownBy: 'A Sentinel lists a Sentinel that no longer exists',
     explanation:
       'The Sentinels still list a Sentinel that is gone. Stale entries count towards the majority that the next election needs',
     matches: (symptoms) =>
@@ -183,7 +188,8 @@ export const sentinelCauses = [
   {
     id: 'sentinel-unknown-to-peers',
     checks: ['no-ghosts'],
-    evidence: 'A Sentinel lists fewer Sentinels than there are',
+    suggestedBy: 'A Sentinel lists fewer Sentinels than there are',
+    toDecide: 'compare the master and the addresses in SENTINEL MASTER on each Sentinel',
     explanation: 'A Sentinel does not know all the others, and an unknown one has no vote',
     matches: (symptoms) =>
       symptomsOfKind(symptoms, 'sentinel-count').some(({ knows, there }) => knows < there),
@@ -202,10 +208,9 @@ export const sentinelCauses = [
   {
     id: 'old-master-not-fenced',
     checks: ['single-master'],
-    evidence: 'A replaced master acknowledged writes, and min-replicas-to-write is not set',
+    shownBy: 'A replaced master acknowledged writes, and min-replicas-to-write is not set',
     explanation:
       'Nothing stops a replaced master that does not know it yet, so clients that stay connected to it write data that will be discarded',
-    matches: (symptoms, { unfenced }) => unfenced && has(symptoms, 'wrote-to-old-master'),
     fix: {
       summary: `Set min-replicas-to-write, so that a replaced master stops accepting writes; ${writeFenceCost}`,
       remedy: remedies.fence,
@@ -215,16 +220,15 @@ export const sentinelCauses = [
   {
     id: 'routed-to-old-master',
     checks: ['endpoint-follows-master'],
-    evidence: "A replaced master acknowledged writes that were sent to the master's address",
+    shownBy: "A replaced master acknowledged writes that were sent to the master's address",
     explanation:
       'Clients are routed to a master that has been replaced and still reports the master role',
-    matches: anySymptom('wrote-to-old-master'),
     fix: routeBySentinels,
   },
   {
     id: 'routed-to-non-master',
     checks: ['endpoint-follows-master'],
-    evidence: "Clients of the master's address reach another server after the failover",
+    shownBy: "Clients of the master's address reach another server after the failover",
     explanation:
       'Clients are routed to a server that is not the master, although all servers and Sentinels agree on the master',
     matches: anySymptom('routed-to-non-master'),
@@ -237,7 +241,7 @@ export const sentinelCauses = [
   {
     id: 'service-selects-replicas',
     checks: ['endpoint-follows-master'],
-    evidence: "The master's Service has several endpoints",
+    shownBy: "The master's Service has several endpoints",
     explanation:
       'The Service selects more pods than the master, so some connections reach a replica, which rejects writes (READONLY)',
     matches: (symptoms) =>
@@ -252,7 +256,7 @@ export const sentinelCauses = [
   {
     id: 'service-not-updated',
     checks: ['endpoint-follows-master'],
-    evidence: "The master's Service has no endpoint, or one that is not the master",
+    shownBy: "The master's Service has no endpoint, or one that is not the master",
     explanation:
       'The Service does not lead to the master: its selector names a fixed pod, or a label that did not follow the failover',
     matches: anySymptom('service-astray'),

@@ -14,16 +14,9 @@ import {
 } from '../../fixes/advice.ts';
 import { ofKind } from '../../run-index.ts';
 import { crashed } from '../../structure/pod-trouble.ts';
-import {
-  type Cause,
-  checksOfSentinels,
-  checksOfService,
-  has,
-  relatedSymptoms,
-  symptomsOfKind,
-} from '../cause.ts';
+import { type Cause, checksOfSentinels, checksOfService, has } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
-import { isOfLostData, writeChecks } from '../data/data-loss.ts';
+import { writeChecks } from '../data/data-loss.ts';
 
 /** The pods whose Sentinels have not started, if an election cannot do without them. */
 function missingVoters({ world, before, events = [] }: CauseContext): readonly string[] {
@@ -76,31 +69,12 @@ function unsyncedMasters({ before, events = [] }: CauseContext): readonly Unsync
   return found;
 }
 
-/** A promoted replica that nobody had pointed to the master of the failover before. */
-function promotedFromFormerMaster({ before, events = [] }: CauseContext): string | undefined {
-  if (!before || before.sentinels.size === 0) return undefined;
-  const masterHosts = new Map<string, string | null>();
-  const leftBehind = new Set<string>();
-  const views = ofKind(events, 'view').map(({ view }) => view);
-  for (const { pod, server } of [...before.views.values(), ...views]) {
-    if (!server) continue;
-    const { runId, replication } = server;
-    const followed = masterHosts.get(runId);
-    masterHosts.set(runId, replication.masterHost);
-    if (followed && replication.role === 'master') {
-      if (leftBehind.has(runId)) return pod;
-      for (const [id, host] of masterHosts) if (host === followed) leftBehind.add(id);
-    } else if (followed !== replication.masterHost) leftBehind.delete(runId);
-  }
-  return undefined;
-}
-
 /** The master's pod, which may be terminating, as during a handover. */
 function runningMaster({ views }: WorldState): string | undefined {
   return [...views.values()].find(({ server }) => server?.replication.role === 'master')?.pod;
 }
 
-function bootstrapBesideSurvivor(context: CauseContext): string | false {
+export function bootstrapBesideSurvivor(context: CauseContext): string | false {
   for (const { pod, wasReplica, world } of unsyncedMasters(context)) {
     const isReady = (id: string): boolean => world.pods.get(podUidOf(id))?.pod.ready === true;
     const survivor = [...world.views.values()].find(
@@ -164,7 +138,7 @@ export const twoPodCauses = [
   {
     id: 'sentinels-wait-for-master',
     checks: [...checksOfSentinels, ...checksOfService],
-    evidence:
+    shownBy:
       'There is no master, too few Sentinels answer for an election, and those in the new, running pods never have',
     explanation:
       'The Sentinels of the new pods did not start while there was no master, and without their votes no replica can become one',
@@ -181,11 +155,12 @@ export const twoPodCauses = [
   {
     id: 'stale-pod-bootstraps',
     checks: [...checksOfSentinels, ...writeChecks, 'data-kept'],
-    evidence:
+    shownBy:
       "A pod that was not the last master restarted as a master, while a surviving replica and the other Sentinels' pods were not ready",
     explanation:
       'A pod with old data made itself the master. The surviving replica was not ready without its master, and by default a Service hides such a pod and its Sentinel',
-    matches: (_, context) => bootstrapBesideSurvivor(context),
+    matches: (_, context) => !context.loss && bootstrapBesideSurvivor(context),
+    detail: (context) => bootstrapBesideSurvivor(context) || null,
     fix: {
       summary:
         'Keep a replica that has synced ready while its master is down, or let a starting pod ask the Sentinel of every pod, ready or not',
@@ -204,19 +179,11 @@ export const twoPodCauses = [
   {
     id: 'handover-to-unsynced-replica',
     checks: [...writeChecks, 'data-kept'],
-    evidence:
-      'Data is missing, and a restarted replica whose link was never seen up was promoted while the old master ran, or in a joint group',
+    shownBy:
+      'Data is missing, and a restarted replica whose link was never seen up was promoted; it had run beside the old master, or the faults were a joint group',
     explanation:
       'A replica took over that had restarted and not yet synced, so the writes that this replica lacked are lost',
-    matches: (symptoms, context) => {
-      const promoted = unsyncedMasters(context).find(
-        ({ wasReplica, world }) =>
-          wasReplica && (context.fault?.traits?.joint || runningMaster(world) !== undefined),
-      );
-      return (
-        promoted !== undefined && isOfLostData(symptoms, context) && `That was ${promoted.pod}`
-      );
-    },
+    detail: ({ loss }) => `That was ${loss?.successor?.server.pod}`,
     fix: {
       summary:
         'Make a replica ready only once it has synced, so that a rollout or a disruption budget waits for that',
@@ -231,17 +198,11 @@ export const twoPodCauses = [
   {
     id: 'replica-of-former-master-promoted',
     checks: [...writeChecks, 'data-kept'],
-    evidence:
+    shownBy:
       'Data is missing, and a second failover promoted a replica that still followed the master from before the first',
     explanation:
       'A replica took over that had never been pointed to the last master, so all writes to that master are lost',
-    matches: (symptoms, context) => {
-      // If no fault hit the last master, the unplanned failover is the cause.
-      if (symptomsOfKind(relatedSymptoms(context), 'lost').some(({ replaced }) => replaced))
-        return false;
-      const pod = promotedFromFormerMaster(context);
-      return pod !== undefined && isOfLostData(symptoms, context) && `That was ${pod}`;
-    },
+    detail: ({ loss }) => `That was ${loss?.successor?.server.pod}`,
     fix: {
       summary:
         'Let a rollout wait between two pods until every replica follows the new master, for example with minReadySeconds',
@@ -250,8 +211,8 @@ export const twoPodCauses = [
   },
   {
     id: 'failover-waits-for-lost-replica',
-    checks: ['outage-within-budget'],
-    evidence:
+    checks: ['outage-within-budget', 'replication-restored'],
+    shownBy:
       'For over 1 s the leader of a failover waited for a replica that it could not reach, and left a live one with the old master',
     explanation:
       'The leading Sentinel points only parallel-syncs replicas at a time to the new master, and a lost replica kept the others waiting',
@@ -259,6 +220,8 @@ export const twoPodCauses = [
       // The wait ends, so it does not explain an app that never recovers.
       if (has(symptoms, 'outage-after-return', 'persistent-errors')) return false;
       const ms = waitedMs(context);
+      const isOfLink = context.check === 'replication-restored';
+      if (isOfLink && (ms < 5 * usualTurnMs || !has(symptoms, 'link-down'))) return false;
       return ms > usualTurnMs && `That lasted ${formatMs(ms)}`;
     },
     fix: {

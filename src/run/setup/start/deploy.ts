@@ -15,6 +15,7 @@ import { nameOf } from '../../../source/upgrade/rollout.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import type { ObservedContext, RunContext } from '../../context.ts';
 import { applyWithFallback } from '../../load/load-route.ts';
+import { watchExitLogs } from '../../watch/exit-logs.ts';
 import { type ObserverClient, openObserver } from '../../watch/observer-client.ts';
 import { type PodWatch, startPodWatch } from '../../watch/pod-watch.ts';
 import { watchRefusedStarts } from '../../watch/refused-starts.ts';
@@ -79,6 +80,7 @@ export interface Watching extends AsyncDisposable {
 
 export async function watchAndObserve(context: RunContext): Promise<Watching> {
   const refusals = watchRefusedStarts(context);
+  const exitLogs = watchExitLogs(context);
   const watch: PodWatch = startPodWatch(context);
   let observer: ObserverClient | null = null;
   let unsubscribe = () => {};
@@ -100,6 +102,7 @@ export async function watchAndObserve(context: RunContext): Promise<Watching> {
     async [Symbol.asyncDispose]() {
       unsubscribe();
       refusals[Symbol.dispose]();
+      exitLogs[Symbol.dispose]();
       await watch.close();
       await observer?.close();
     },

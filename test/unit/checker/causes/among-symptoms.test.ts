@@ -8,6 +8,7 @@ import { type ViewChange, viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf, victim } from '../script-plan.ts';
 import { at, indexedFault } from '../small-index.ts';
 import { causeOf, failed } from './build-context.ts';
+import { scripts } from './role-script.ts';
 
 /** A cause is recognised among unrelated symptoms, and not by those alone. */
 function causeFor(id: CheckId, symptoms: readonly Symptom[], change: Partial<CauseContext> = {}) {
@@ -115,7 +116,7 @@ test.each<
     'writes-to-old-master',
     { kind: 'inconsistent-values', atUs: 21e6 },
     lost,
-    { twoMasters: [{ fromUs: 20e6, toUs: 25e6 }] },
+    { roles: scripts.twoMasters },
   ],
   [
     'replication-restored',

@@ -7,6 +7,10 @@ import type { Symptom } from '../../../../src/model/verdict/symptom.ts';
 import { emptyWorld } from '../../../../src/topology/state.ts';
 import { indexedFault } from '../small-index.ts';
 
+import { lossIn, scripts } from './role-script.ts';
+
+type Change = Partial<CauseContext> & { readonly roles?: string };
+
 export const noDiagnosis: Diagnosis = {
   exits: [],
   blocked: [],
@@ -20,16 +24,16 @@ export function failed(id: CheckId, ...symptoms: readonly Symptom[]): Finding {
 }
 
 /** The finding with its cause, after a fault whose master stopped at 10 s and with no other evidence. */
-export function explained(finding: Finding, change: Partial<CauseContext> = {}): Finding {
+export function explained(finding: Finding, change: Change = {}): Finding {
+  const { roles = change.wiped && !change.promoted ? scripts.restart : scripts.failover } = change;
+  const symptoms = [finding, ...(change.findings ?? [])].flatMap((one) => one.symptoms ?? []);
   return withCause(finding, {
     check: finding.id,
     fault: finding.id === 'topology-formed' ? null : indexedFault(),
     violations: [],
     findings: [],
     world: emptyWorld,
-    twoMasters: [],
-    handovers: [],
-    masterEndsUs: [10e6],
+    loss: lossIn(roles, symptoms, change.wiped),
     detectionMs: null,
     outageBudgetMs: null,
     wiped: false,
@@ -53,7 +57,6 @@ export function explained(finding: Finding, change: Partial<CauseContext> = {}):
     diagnosis: noDiagnosis,
     frequentErrors: [],
     hasJobs: false,
-    restartedFromDisk: false,
     persistence: null,
     isUpgrade: false,
     removedPods: [],
@@ -68,6 +71,6 @@ export function adviceOf(id: CauseId): Advice {
   return cause.fix;
 }
 
-export function causeOf(finding: Finding, change: Partial<CauseContext> = {}): string | null {
+export function causeOf(finding: Finding, change: Change = {}): string | null {
   return explained(finding, change).cause?.id ?? null;
 }

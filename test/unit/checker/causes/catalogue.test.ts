@@ -11,6 +11,7 @@ import { viewEvent } from '../script-cluster.ts';
 import { idOf, ipOf } from '../script-plan.ts';
 import { indexedFault } from '../small-index.ts';
 import { causeOf, explained, failed, noDiagnosis } from './build-context.ts';
+import { scripts } from './role-script.ts';
 
 const node = (index: number, pod: string | null = null) => ({ id: idOf(index), pod });
 const own = (address: string): Violation => ({
@@ -218,15 +219,15 @@ describe('the evidence decides the cause', () => {
       'all-copies-stopped',
     ],
     ...[
-      { name: 'all-delete', cause: 'no-copy-persisted' },
-      { name: 'master-delete', cause: 'empty-replica-promoted' },
+      { name: 'restartOfAll', cause: 'no-copy-persisted' },
+      { name: 'failover', cause: 'empty-replica-promoted' },
     ].map(({ name, cause }) => [
       `empty after ${name}, without a claim`,
       failed('data-kept'),
       {
         wiped: true,
         promoted: true,
-        fault: indexedFault({ name }),
+        roles: scripts[name],
         persistence: { hasClaim: false },
       },
       cause,
@@ -234,7 +235,7 @@ describe('the evidence decides the cause', () => {
     [
       'written to the old master, which came back as one',
       failed('counter-continuity', { kind: 'inconsistent-values', atUs: 21e6 }),
-      { twoMasters: [{ fromUs: 20e6, toUs: 25e6 }] },
+      { roles: scripts.twoMasters },
       'writes-to-old-master',
     ],
     [
@@ -246,7 +247,7 @@ describe('the evidence decides the cause', () => {
     [
       'killed after its whole grace period, and its last writes with it',
       failed('counter-continuity', lost),
-      { killed: { pod: 'redis-0', afterMs: 30_100 } },
+      { killed: { pod: 'redis-0', afterMs: 30_100 }, roles: scripts.restart },
       'killed-after-grace-period',
     ],
     [
@@ -422,7 +423,7 @@ describe('the evidence decides the cause', () => {
     [
       'numbers given again, by a master that outlived its failover',
       failed('linearizable', { kind: 'duplicate-value', atUs: 8e6 }),
-      { handovers: [{ fromUs: 7e6, toUs: 10e6 }] },
+      { roles: scripts.handover },
       'handover-without-write-pause',
     ],
     [
@@ -430,8 +431,13 @@ describe('the evidence decides the cause', () => {
       failed('counter-continuity', { kind: 'duplicate-value' }),
       {
         findings: [
-          failed('endpoint-follows-master', { kind: 'wrote-to-old-master', stays: false }),
+          failed('endpoint-follows-master', {
+            kind: 'wrote-to-old-master',
+            stays: false,
+            atUs: 22e6,
+          }),
         ],
+        roles: scripts.twoMasters,
       },
       'writes-to-old-master',
     ],

@@ -6,11 +6,10 @@ import { blockedStarts } from '../../../../src/checker/diagnostics/pods.ts';
 import type { TriedClient } from '../../../../src/model/application/routes.ts';
 import type { ContainerState } from '../../../../src/model/kube/pod.ts';
 import type { ContainerExit } from '../../../../src/model/verdict/diagnosis.ts';
-import type { NodeView } from '../../../../src/model/view.ts';
 import { declaredFacts } from '../../../../src/source/declared-facts.ts';
 import { factsOfServers } from '../../../../src/source/server-facts.ts';
 import { object, script, service, store, workload } from '../../source/select/objects.ts';
-import { podOf, serverView, worldOf } from '../../topology/replication-world.ts';
+import { podOf, worldOf } from '../../topology/replication-world.ts';
 import { at, indexedFault } from '../small-index.ts';
 import { causeOf, explained, failed, noDiagnosis } from './build-context.ts';
 
@@ -128,44 +127,6 @@ describe('a release that changes the password', () => {
     expect(causeOf(rejected, { ...stalled, ...change })).toBe('new-password-rejected');
   });
 });
-
-test.each([
-  ['started as a master', 'new', null, 22, 'restarted-as-master'],
-  ['started as a replica', 'new', 1, 22, 'writes-to-old-master'],
-  ['kept running', 'run-0', null, 22, 'writes-to-old-master'],
-  ['started after the lost write', 'new', null, 15, 'writes-to-old-master'],
-])('two masters, of which one %s', (_, runId, master, lostAt, cause) => {
-  const old = serverView(0, master);
-  const view = { ...old, server: { ...old.server, runId } } as NodeView;
-  const lost = failed('counter-continuity', { kind: 'lost', atUs: lostAt * 1e6 });
-  const context = {
-    before: worldOf(0),
-    events: [at(20_000, { kind: 'view', view })],
-    twoMasters: [{ fromUs: 14e6, toUs: 25e6 }],
-    findings: [lost],
-  };
-  expect(causeOf(lost, { ...context, topologyVariant: 'withSentinels' })).toBe(cause);
-});
-
-test.each([
-  ['during-election', true, 12, true],
-  ['after-election', true, 12, false],
-  ['during-election', false, 12, false],
-  ['during-election', true, 5, false],
-] as const)(
-  'a return %s, as a master: %s, and a loss at %d s',
-  (when, asMaster, lostAt, isBlamed) => {
-    const lost = failed('counter-continuity', { kind: 'lost', atUs: lostAt * 1e6 });
-    const cause = causeOf(lost, {
-      fault: indexedFault({ name: 'process-kill' }),
-      returns: [{ when, asMaster, fromUs: 11.8e6, toUs: 25e6 }],
-      twoMasters: [{ fromUs: 14e6, toUs: 25e6 }],
-      findings: [lost],
-      topologyVariant: 'withSentinels',
-    });
-    expect(cause === 'returned-during-election').toBe(isBlamed);
-  },
-);
 
 test.each([
   ['--masterauth x', /^Let masterauth reach every server[^;]*$/],

@@ -3,6 +3,7 @@ import { causes } from '../../../../src/checker/causes/catalogue.ts';
 import type { Symptom } from '../../../../src/model/verdict/symptom.ts';
 import { indexedFault } from '../small-index.ts';
 import { causeOf, explained, failed } from './build-context.ts';
+import { scripts } from './role-script.ts';
 
 const lostAt = (seconds: number): Symptom => ({ kind: 'lost', copied: false, atUs: seconds * 1e6 });
 
@@ -29,24 +30,29 @@ test('a failure without evidence has an unknown cause', () => {
 });
 
 describe.each(['counter-continuity', 'linearizable'] as const)('the time of a loss in %s', (id) => {
-  const handovers = [{ fromUs: 7e6, toUs: 10e6 }];
-
   test('names the handover for a write during it', () => {
-    expect(causeOf(failed(id, lostAt(8)), { handovers })).toBe('handover-without-write-pause');
+    expect(causeOf(failed(id, lostAt(8)), { roles: scripts.handover })).toBe(
+      'handover-without-write-pause',
+    );
   });
 
   test('names no cause for a write 30 s after the handover', () => {
-    expect(explained(failed(id, lostAt(40)), { handovers }).why).toBe('The cause is unknown');
+    expect(explained(failed(id, lostAt(40)), { roles: scripts.handover }).why).toBe(
+      'The cause is unknown',
+    );
   });
 
   test('does not name the handover for a write before it', () => {
-    expect(causeOf(failed(id, lostAt(3)), { handovers })).toBe('asynchronous-replication');
+    expect(causeOf(failed(id, lostAt(3)), { roles: scripts.handover })).toBe(
+      'asynchronous-replication',
+    );
   });
 
   test('names two masters only while there were two', () => {
-    const twoMasters = [{ fromUs: 20e6, toUs: 25e6 }];
-    expect(causeOf(failed(id, lostAt(22)), { twoMasters })).toBe('writes-to-old-master');
-    expect(causeOf(failed(id, lostAt(40)), { twoMasters })).toBeNull();
+    expect(causeOf(failed(id, lostAt(22)), { roles: scripts.twoMasters })).toBe(
+      'writes-to-old-master',
+    );
+    expect(causeOf(failed(id, lostAt(40)), { roles: scripts.twoMasters })).toBeNull();
   });
 
   test('does not name the kill for a write after it', () => {

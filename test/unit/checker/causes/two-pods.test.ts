@@ -73,29 +73,6 @@ describe('stale-pod-bootstraps', () => {
   });
 });
 
-describe('handover-to-unsynced-replica', () => {
-  test.each([
-    ['the link was never up', [], true],
-    ['the replica had synced', [restarted(1, 'up')], false],
-    ['the master was gone', replaced(0), false],
-  ])('%s', (_, events, applies) => {
-    const context = after(...replaced(1), restarted(1, 'down'), ...events, restarted(1, null));
-    expect(causeOf(lostWrite, context) === 'handover-to-unsynced-replica').toBe(applies);
-  });
-});
-
-describe('replica-of-former-master-promoted', () => {
-  const [first, second] = [1, 2].map((index) => seen(serverView(index, null)));
-  test.each([
-    ['the replica still followed the first master', [first, second], true],
-    ['the replica followed the second master', [first, seen(serverView(2, 1)), second], false],
-    ['there was one failover', [second], false],
-  ])('%s', (_, events, applies) => {
-    const cause = causeOf(lostWrite, after(...events));
-    expect(cause === 'replica-of-former-master-promoted').toBe(applies);
-  });
-});
-
 describe('failover-waits-for-lost-replica', () => {
   const outage = failed('outage-within-budget');
   function leading(...ofReplicas: readonly string[][]): Partial<CauseContext> {

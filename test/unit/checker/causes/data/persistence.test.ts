@@ -6,37 +6,27 @@ import {
   type Persistence,
   persistenceOf,
   racedLastSave,
-  restartedFromDisk,
 } from '../../../../../src/checker/causes/data/persistence.ts';
 import { persistenceWithAnyLoss } from '../../../../../src/checker/warnings/detectors.ts';
 import { replacementBeforeSave } from '../../../../../src/checker/warnings/last-save.ts';
 import type { RunEvent } from '../../../../../src/model/event.ts';
-import type { FaultName } from '../../../../../src/model/fault.ts';
 import { victim } from '../../script-plan.ts';
 import { indexedFault, runIndexOf } from '../../small-index.ts';
 import { explained, failed } from '../build-context.ts';
+import { scripts } from '../role-script.ts';
 
 const lost = { kind: 'lost', copied: false, atUs: 8e6 } as const;
 const snapshots: Persistence = { appendOnly: false, hasClaim: true, lostPower: false };
-
-test.each<[FaultName, number | null, boolean]>([
-  ['all-delete', 12e6, true],
-  ['master-delete', null, true],
-  ['master-delete', 12e6, false],
-  ['rolling-restart', 12e6, false],
-  ['partition', null, false],
-])('after %s with a promotion at %s the data comes from disk: %s', (name, promotedUs, expected) => {
-  const moments = { stoppedUs: 10e6, promotedUs, firstAckUs: 12e6 };
-  const account = { fault: indexedFault({ name }), victims: [{ target: victim, moments }] };
-  expect(restartedFromDisk(account as unknown as FaultAccount)).toBe(expected);
-});
 
 test.each([true, false])(
   'older files explain missing keys only after a restart: %s',
   (restarted) => {
     const keys = failed('data-kept', { kind: 'key-missing' });
     const findings = [failed('counter-continuity', lost), keys];
-    const { cause } = explained(keys, { findings, restartedFromDisk: restarted });
+    const { cause } = explained(keys, {
+      findings,
+      roles: restarted ? scripts.restart : scripts.failover,
+    });
     expect(cause?.id === 'restarted-from-older-files').toBe(restarted);
   },
 );
@@ -48,10 +38,10 @@ test.each([
   const finding = failed('counter-continuity', symptom);
   const of = (change: Partial<CauseContext>) =>
     explained(finding, { findings: [finding], ...change });
-  const { cause, fix } = of({ restartedFromDisk: true, persistence: snapshots });
+  const { cause, fix } = of({ roles: scripts.restart, persistence: snapshots });
   expect(cause?.id).toBe(id);
   expect(fix?.snippet?.text).toBe('appendonly yes');
-  expect(of({ restartedFromDisk: true }).why).not.toContain('WAIT');
+  expect(of({ roles: scripts.restart }).why).not.toContain('WAIT');
   expect(of({ persistence: snapshots }).why).toContain('WAIT');
 });
 
@@ -63,7 +53,7 @@ test.each([
   const persistence = { ...snapshots, appendOnly: true, ...change };
   const finding = failed('counter-continuity', lost);
   const text = JSON.stringify(
-    explained(finding, { restartedFromDisk: true, wiped, persistence }).fix,
+    explained(finding, { roles: scripts.restart, wiped, persistence }).fix,
   );
   expect(text).toContain(remedy);
   expect(text).not.toMatch(/turn on appendonly|appendonly yes/i);
@@ -76,11 +66,12 @@ test("the fix of a queue's lost jobs speaks of jobs, and not of the counter", ()
   expect(explained(failed('counter-continuity', lost)).fix?.snippet?.text).toContain('INCR');
 });
 
-test('a failure names --loss any only for lost data, and only if the plan lacks it', () => {
+test('--loss any is offered only for lost data, and only if the plan lacks it', () => {
   const finding = failed('counter-continuity', lost);
-  expect(explained(finding).why).toContain('add --loss any');
-  expect(explained(finding, { allowsAnyLoss: true }).why).not.toContain('--loss');
-  expect(JSON.stringify(explained(failed('linearizable')))).not.toContain('--loss');
+  expect(explained(finding).failsForLoss).toBe(true);
+  expect(explained(finding).why).not.toContain('--loss');
+  expect(explained(finding, { allowsAnyLoss: true }).failsForLoss).toBeUndefined();
+  expect(explained(failed('linearizable')).failsForLoss).toBeUndefined();
 });
 
 function replaced({
@@ -160,7 +151,8 @@ test.each([
   ['process-kill', 'disk', /^Turn on appendonly(?!.*volume)/],
   ['node-stop', 'disk', /^Turn on appendonly(?!.*volume)/],
   ['container-restart', null, /^Turn on appendonly.*cannot save.*volume/],
-  ['master-delete', 'disk', /save when it stops/],
+  ['master-delete', 'disk', /^Turn on.*save when it stops/],
+  ['master-delete', null, /^Mount a volume/],
 ])('a master that is empty after %s, with the claim %s, gets %s', (name, dataClaim, advice) => {
   const account = { fault: indexedFault({ name }), victims: [{ target: victim }] };
   const persistence = persistenceOf(replaced({ dataClaim }), account);
