@@ -48,9 +48,6 @@ function agree(subject: string, embedded?: string | number, kind?: string | numb
   if (typeof embedded === 'number' || typeof kind === 'number') return true;
   // A kubelet may remove a dead container before it has reported that container's exit.
   if (subject.endsWith(': last state') && kind === undefined) return true;
-  // The one exception, which embedded's limitations name.
-  if (subject === 'dial after deletion' && kind === 'silent' && embedded?.startsWith('fails'))
-    return true;
   return embedded === kind;
 }
 

@@ -11,7 +11,6 @@ const alwaysMissing: readonly string[] = [
   'startup and readiness probes get extra attempts right after their delay, whose failures do not count',
   'a restarted container always has a last state, which a kubelet may lose',
   'there is no network outside the cluster',
-  "a connection to a deleted pod's address fails quickly, whereas on kind it gets no answer until the client's timeout; this can change a verdict",
   'each LoadBalancer Service has a port of its own at 127.0.0.1, which resets connections while it has no endpoints',
 ];
 /** What several nodes can show, and what not. */

@@ -376,7 +376,7 @@ test('a NetworkPolicy admits only the peers that it names', async () => {
   expect(await dial('stranger')).toBe('');
 });
 
-test('an address without a pod refuses every dial, and a Sentinel that dials it stays idle', async () => {
+test('an address without a pod is silent, and a Sentinel that dials it stays idle', async () => {
   const gone = '10.244.200.200';
   const script = `echo 'sentinel monitor m ${gone} 6379 1' > /data/s.conf; exec redis-server /data/s.conf --sentinel`;
   await provider.apply([pod('dialler', { command: ['sh', '-c', script] })], signal);
@@ -393,8 +393,8 @@ test('an address without a pod refuses every dial, and a Sentinel that dials it 
   });
   const cpuSeconds = field(text, 'used_cpu_sys') + field(text, 'used_cpu_user');
   expect(cpuSeconds / field(text, 'uptime_in_seconds')).toBeLessThan(0.05);
-  const dials = `for i in $(seq 20); do timeout 20 bash -c 'cat < /dev/tcp/${gone}/6379' 2>&1 | tail -1; done`;
-  expect((await run('dialler', ['bash', '-c', dials])).match(/No route to host/g)).toHaveLength(20);
+  const dial = `timeout 2 bash -c 'cat < /dev/tcp/${gone}/6379' 2>&1; echo $?`;
+  expect((await run('dialler', ['bash', '-c', dial])).trim()).toBe('124');
 });
 
 test('two nodes on one machine do not meet', async () => {

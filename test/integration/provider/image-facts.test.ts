@@ -124,9 +124,3 @@ test('a pause stops a server below the init process until it is healed', async (
   await paused?.heal(bench.signal);
   expect(await ping(15)).toBe('PONG');
 });
-
-test("the limitations name the answer of a deleted pod's address", () => {
-  expect(bench.provider.environment().fidelity).toContainEqual(
-    expect.stringMatching(/deleted pod's address.*kind.*verdict/),
-  );
-});

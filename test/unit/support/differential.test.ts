@@ -77,9 +77,9 @@ test.each([
   },
 );
 
-test('only the address of a deleted pod may fail on embedded and be silent on kind', () => {
+test('no address may fail on embedded and be silent on kind', () => {
   const [fails, silent] = [{ dial: 'fails with EHOSTUNREACH' }, { dial: 'silent' }];
-  expect(subjects('end', fails, silent)).toEqual([]);
+  expect(subjects('end', fails, silent)).toEqual(['dial after deletion']);
   expect(subjects('first', fails, silent)).toEqual(['dial']);
   expect(subjects('end', { dial: 'answers s1-p0' }, silent)).toEqual(['dial after deletion']);
   expect(subjects('end', fails, { dial: 'answers s1-p0' })).toEqual(['dial after deletion']);
