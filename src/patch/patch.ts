@@ -100,8 +100,9 @@ async function patchIn(
   const original = await draft.render();
   if (original === null) return null;
   const context = { selector: plan.setup.selector, mayLoseData: plan.assert.loss === 'any' };
+  // A guess gets no remedy of its own, but a finding of lint may still show the mistake behind it.
   const sure = checks.filter((one) => willBeTested || !isGuess(one));
-  const causes = [...new Set(sure.flatMap(({ cause }) => cause?.id ?? []))];
+  const causes = [...new Set(checks.flatMap(({ cause }) => cause?.id ?? []))];
   const causesOf = (one: Proposal): string[] => causes.filter((id) => answersCause(one, id));
   const made = await buildPatch({
     draft,

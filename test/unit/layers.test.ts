@@ -134,6 +134,7 @@ const subfolders: Readonly<Record<string, readonly string[]>> = {
   checker: [
     'causes',
     'warnings',
+    'seen',
     'fixes',
     'applications',
     'clients',

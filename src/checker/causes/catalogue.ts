@@ -157,10 +157,25 @@ export function evidenceOfCause(
 export function withSharedCause(finding: Finding, all: readonly Finding[]): Finding {
   if (finding.verdict !== 'fail') return finding;
   const { cause, why, explanation, fix } =
-    crashBehind(finding, all) ?? sameOutage(finding, all) ?? {};
+    crashBehind(finding, all) ?? routeBehind(finding, all) ?? sameOutage(finding, all) ?? {};
   return cause && why && explanation && fix
     ? { ...finding, cause, why, explanation, fix }
     : finding;
+}
+
+/** No reconnect helps a client whose address leads to a replica. */
+function routeBehind(
+  { cause, symptoms = [] }: Finding,
+  all: readonly Finding[],
+): Finding | undefined {
+  const [down] = cause?.id === 'workload-refused' ? symptomsOfKind(symptoms, 'workload-down') : [];
+  return all.find(
+    (one) =>
+      one.cause?.id === 'route-leads-to-replica' &&
+      symptomsOfKind(one.symptoms ?? [], 'route-lost').some(
+        ({ workload }) => workload === down?.workload,
+      ),
+  );
 }
 
 /** Faults that overlap each fail for the same outage. */

@@ -24,7 +24,6 @@ import {
 import { hasTakenOver, type Moments } from '../availability/timeline.ts';
 import { allowsAnyLoss } from '../data/allowed-loss.ts';
 import { diagnose } from '../diagnostics/diagnose.ts';
-import { type Loss, type LossEvidence, traceLoss } from '../diagnostics/loss.ts';
 import { type FixContext, fixContext } from '../fixes/fix.ts';
 import { type PromotedDifference, promotedDifferences } from '../profile/replica-differences.ts';
 import {
@@ -36,6 +35,7 @@ import {
   type RunIndex,
   worldAt,
 } from '../run-index.ts';
+import { type Loss, type LossEvidence, traceLoss } from '../seen/loss.ts';
 import {
   type DiskFacts,
   diskFactsOf,

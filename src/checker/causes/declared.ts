@@ -58,7 +58,8 @@ export const findWhatStops =
 /** An exit code does not say who stopped a container, but an Event of the kubelet does. */
 export function whoStopped({ diagnosis }: CauseContext): string | null {
   const events = diagnosis.exits.flatMap(({ warnings }) => warnings);
-  return events.some((text) => /^(Unhealthy: (Liveness|Startup)|FailedPostStartHook)/.test(text))
+  const reasons = ['Unhealthy: Liveness', 'Unhealthy: Startup', 'FailedPostStartHook'];
+  return events.some((text) => reasons.some((reason) => text.startsWith(reason)))
     ? null
     : "read what the pod's containers logged before the exit";
 }

@@ -81,3 +81,11 @@ export const patientProbes: Advice = {
   at: ['server-startup-probe', 'server-liveness-probe', ...inWorkload],
   inVictim: true,
 };
+
+export const askAtStart: Advice = {
+  summary:
+    "Let the server's own container ask the Sentinels at each start, and wait for the failover while they name this pod; an init container does not run again after a crash",
+  remedy: remedies.askSentinelsAtStart,
+  at: inScript,
+  inVictim: true,
+};

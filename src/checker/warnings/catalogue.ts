@@ -34,6 +34,7 @@ import { oldValueWarnings } from './old-values.ts';
 import { notSpread } from './placement.ts';
 import { projectionWarnings } from './projection.ts';
 import { brokenRoutes, fallenRoutes, needlessPasswords, singleSeeds } from './routes.ts';
+import { secondMaster } from './second-master.ts';
 import { serverWarnings } from './servers.ts';
 import {
   clientsOfAllRoles,
@@ -247,6 +248,7 @@ const entries = {
       at: [],
     },
   },
+  'second-master': secondMaster,
   'replica-left-behind': {
     summary:
       'a known cause kept a running replica from the new master for over 10 s, although no check failed; the message has the cause',

@@ -88,7 +88,8 @@ export function exitsSince(
   return now.containers.flatMap((one) => {
     const earlier = before?.containers.find(({ name }) => name === one.name);
     const exitCode = one.exitCode ?? one.lastExit?.exitCode;
-    const isDone = one.state === 'terminated' && one.ready;
+    const isDone =
+      exitCode === 0 && one.state === 'terminated' && (one.ready || before?.phase === 'Pending');
     if (!earlier || count(one) <= count(earlier) || exitCode === undefined || isDone) return [];
     return { container: one.name, exitCode };
   });

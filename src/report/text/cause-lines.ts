@@ -7,7 +7,7 @@ import { type Seen, withDiagnostics } from './diagnostics-text.ts';
 import { placeText, withFixes } from './fix-text.ts';
 import { type Line, labelled } from './terminal-lines.ts';
 
-/** These limits keep a result on one screen. */
+/** These limits keep a result on one screen. The events take the room of one cause. */
 const maxCauses = 3;
 const maxDiagnostics = 2;
 const roomOfOnlyCause = { quotedLines: 10, snippetLines: 14 };
@@ -32,7 +32,7 @@ export function shortCauseLines(report: Report): Line[] {
   const rank = ({ fix }: { readonly fix?: Fix }) => (report.verdict === 'fail' && fix ? 0 : 1);
   const causes = withDiagnostics(withFixes(causesOf(report)).toSorted((a, b) => rank(a) - rank(b)));
   const ofChecks = causes.filter(({ checks }) => checks.length > 0);
-  const later = ofChecks.slice(maxCauses);
+  const later = ofChecks.slice(maxCauses - (ofChecks[0]?.checks[0]?.seen ? 1 : 0));
   const room = ofChecks.length === 1 ? roomOfOnlyCause : roomOfFirstCause;
   const lines = causes.flatMap((cause) => {
     const { text, checks, diagnostics, fix, expected } = cause;

@@ -219,6 +219,7 @@ export const bases: readonly Base[] = [
     design: { topology: 'sentinel', hasPinnedService: true, hasWorker: true, isOnlyRedis: true },
     failingCheck: 'routes-kept',
     causes: ['route-leads-to-replica', 'service-not-updated'],
+    consequences: ['workload-refused'],
   },
   { name: 'cluster', weight: 3, design: { topology: 'cluster' }, otherRows: failoverRows },
   {

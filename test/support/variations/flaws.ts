@@ -14,8 +14,8 @@ const flaws: readonly Base[] = [
     causes: asksNoSentinel,
     consequences: ['writes-to-old-master', 'old-master-not-fenced', 'routed-to-old-master'],
     // After the election, only a proxy that trusts each server's role leads to the second master.
+    // A return before the election loses nothing if the Sentinels notice it, so it has no known verdict.
     faults: [
-      plainDelete,
       { ...kill, returns: 'during-election' },
       { ...kill, returns: 'after-election', proxyPort: 6379 },
       { ...heldDelete, proxyPort: 6379 },
@@ -32,7 +32,12 @@ const flaws: readonly Base[] = [
     },
     failingCheck: 'counter-continuity',
     causes: ['master-restarted-empty', ...asksNoSentinel],
-    consequences: ['writes-to-old-master', 'empty-replica-promoted'],
+    consequences: [
+      'writes-to-old-master',
+      'old-master-not-fenced',
+      'routed-to-old-master',
+      'empty-replica-promoted',
+    ],
     faults: [
       plainDelete,
       { ...kill, returns: 'before-election' },
@@ -107,7 +112,7 @@ const flaws: readonly Base[] = [
     name: 'sentinel-priority-zero',
     weight: 1,
     design: { topology: 'sentinel', settings: { 'replica-priority': '0' } },
-    failingCheck: 'topology-formed',
+    failingCheck: 'promotion',
     causes: ['replica-priority-zero'],
     consequences: ['no-promotion'],
   },

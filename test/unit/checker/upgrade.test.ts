@@ -60,7 +60,7 @@ test('a refused change fails with the API server’s message', () => {
   const { verdict, finding } = judge({ refusal: 'spec: Forbidden' });
   expect(verdict).toBe('fail');
   expect(finding?.observed).toContain('spec: Forbidden');
-  expect(finding?.cause).toEqual({ id: 'change-refused' });
+  expect(finding?.cause).toEqual({ id: 'change-refused', confidence: 'shown' });
 });
 
 test.each([
@@ -69,7 +69,9 @@ test.each([
 ] as const)('a single server that is empty after %s: %s', (name, cause) => {
   const shards = [{ name: '0-5460', masterId: 'a', replicas: 0, members: ['a'] }];
   const fault = indexedFault({ name, expectation: { ...indexedFault().expectation, shards } });
-  expect(causeOf(failed('data-kept'), { fault, wiped: true })).toBe(cause);
+  expect(causeOf(failed('data-kept'), { fault, wiped: true, isUpgrade: name === 'upgrade' })).toBe(
+    cause,
+  );
 });
 
 test('every server must accept the new password', () => {
@@ -139,12 +141,13 @@ test('a Service that an upgrade breaks fails the run with its cause', () => {
   expect(verdict).toBe('fail');
   expect(findings.find(({ id }) => id === 'upgrade-accepted')?.cause).toEqual({
     id: 'service-broken-by-upgrade',
+    confidence: 'shown',
   });
 });
 
 test('a hook has one cause before the rollout, and another after it has begun', () => {
   const failure = { refusal: 'Job warm failed', hookFailed: true } as const;
-  expect(judge(failure).finding?.cause).toEqual({ id: 'upgrade-hook-failed' });
+  expect(judge(failure).finding?.cause).toEqual({ id: 'upgrade-hook-failed', confidence: 'shown' });
   const evidence = upgradeEvidence({});
   const events = evidence.events.flatMap((event) =>
     event.kind === 'rollout' ? [event, { ...event, ...failure }] : event,

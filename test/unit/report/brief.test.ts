@@ -68,7 +68,7 @@ test("a pod's text cannot leave its quote", () => {
 test('the advice stays, without the ways to accept the failure', () => {
   const summary = `Mount a claim; ${howToAllow}; or add redis-k8s-chaos/lint-ignore`;
   expect(briefOf({ cause: { id: 'x' }, why: 'It is empty', fix: { summary } })).toContain(
-    'Our guess: It is empty\n|   If so: Mount a claim\n',
+    'Cause: It is empty\n|   Fix: Mount a claim\n',
   );
 });
 

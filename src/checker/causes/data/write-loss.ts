@@ -1,10 +1,10 @@
 import { writeFenceCost } from '../../../model/server-facts.ts';
 import { shell } from '../../../model/verdict/fix.ts';
 import * as remedies from '../../../remedy/remedies.ts';
-import { isFromFiles } from '../../diagnostics/loss.ts';
-import { type Advice, inScript, inWorkload } from '../../fixes/advice.ts';
-import { inAppCode, persist } from '../../fixes/shared-advice.ts';
+import { type Advice, inWorkload } from '../../fixes/advice.ts';
+import { askAtStart, inAppCode, persist } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
+import { isFromFiles } from '../../seen/loss.ts';
 import type { Cause } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 import { lacks } from '../declared.ts';
@@ -41,14 +41,6 @@ const pauseFirst =
 const pauseWrites = `${pauseFirst}; if a preStop hook already sends that pause, it failed or ended too soon: check its reply and its timeout`;
 
 const inHook = ['server-pre-stop-hook', ...inWorkload] as const;
-
-const askAtStart: Advice = {
-  summary:
-    "Let the server's own container ask the Sentinels at each start, and wait for the failover while they name this pod; an init container does not run again after a crash",
-  remedy: remedies.askSentinelsAtStart,
-  at: inScript,
-  inVictim: true,
-};
 
 /** A run cannot tell what a script does with the answer, only that it started a master. */
 function ofStart({ topologyVariant, servers = [] }: CauseContext): Advice | null {

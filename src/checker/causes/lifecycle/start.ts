@@ -102,7 +102,10 @@ export const startCauses = [
       'A Service of the clients refuses every connection before the fault, and the servers do not',
     explanation:
       'The Service leads to no port on which a server listens, or to a proxy that reaches none',
-    matches: (symptoms) => has(symptoms, 'service-refuses'),
+    matches: (symptoms, { diagnosis }) =>
+      has(symptoms, 'service-refuses') &&
+      // A server that keeps exiting leaves any Service without an endpoint.
+      !diagnosis.exits.some((one) => one.part === 'redis' && isLastingExit(one)),
     narrow: (context, _, symptoms) => {
       const place = exitingProxy(context, symptoms)?.place;
       return place

@@ -76,6 +76,7 @@ describe('a proxy', () => {
 
   test.each([
     ['a policy blocks it', allowing('proxy', dns), [], 'network-policy-blocks-proxy'],
+    ['its servers exit', open, [{ ...proxyExit, part: 'redis', workload: 'redis' }], null],
     ['the policy allows it', open, [], 'service-leads-nowhere'],
     ['it exits', allowing('proxy', dns), [proxyExit], 'service-leads-nowhere'],
   ])('serves nobody, and %s', (_, declared, exits, cause) => {

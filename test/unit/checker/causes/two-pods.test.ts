@@ -108,3 +108,23 @@ test('two faults share the cause of one outage, and not that of another', () => 
   const later = { ...outage, evidence: ['9s of hits from 50.0 s on'] };
   expect(withSharedCause(later, [later, known])).toBe(later);
 });
+
+test.each([
+  ['web', 'route-leads-to-replica'],
+  ['other', 'workload-refused'],
+])('a refused client, beside a route of %s to a replica, has the cause %s', (workload, cause) => {
+  const refused = explained(
+    failed('app-survives', {
+      kind: 'workload-down',
+      how: 'refused',
+      workload: 'web',
+      error: 'READONLY',
+    }),
+  );
+  const route = {
+    ...refused,
+    cause: { id: 'route-leads-to-replica' },
+    symptoms: [{ kind: 'route-lost', workload }],
+  };
+  expect(withSharedCause(refused, [refused, route]).cause.id).toBe(cause);
+});

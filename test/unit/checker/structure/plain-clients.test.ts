@@ -168,7 +168,7 @@ describe('new connections', () => {
     const { endpoint } = judged(split);
     expect(endpoint?.verdict).toBe('fail');
     expect(endpoint?.observed).toContain('redis-0 acknowledged writes for 9');
-    expect(endpoint?.symptoms).toEqual([{ kind: 'wrote-to-old-master', stays: false }]);
+    expect(endpoint?.symptoms).toMatchObject([{ kind: 'wrote-to-old-master', stays: false }]);
     // as long as a fence may let it, or as short as what was under way
     expect(judged(split, { fencedAfterMs: 10_000 }).endpoint?.verdict).toBe('pass');
     expect(judged([...well, { from: 16, to: 17, server: 0 }]).endpoint?.verdict).toBe('pass');
@@ -266,7 +266,7 @@ test('a client that keeps writing to a replaced master fails, unless it is fence
   const { single, endpoint } = judged(kept);
   expect(single?.verdict).toBe('fail');
   expect(single?.observed).toContain('a client that stayed connected at redis-proxy:6379');
-  expect(single?.symptoms).toEqual([{ kind: 'wrote-to-old-master', stays: true }]);
+  expect(single?.symptoms).toMatchObject([{ kind: 'wrote-to-old-master', stays: true }]);
   expect(endpoint?.verdict).toBe('pass');
   expect(judged(kept, { fencedAfterMs: 12_000 }).single?.verdict).toBe('pass');
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { lossLines } from '../../../../../src/checker/diagnostics/seen.ts';
+import { lossLines } from '../../../../../src/checker/seen/lines.ts';
 import { indexedFault } from '../../small-index.ts';
 import { causeOf, explained, failed } from '../build-context.ts';
 import { lossIn, scripts } from '../role-script.ts';

@@ -10,9 +10,9 @@ import { violationText } from '../../topology/violation-text/violation-text.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
 import { followElections, lostElectionText } from '../availability/lost-elections.ts';
 import { longestGaps } from '../availability/outage/longest-gaps.ts';
+import { namesText } from '../diagnostics/describe.ts';
 import { concurrentFaults, during, ofKind, type RunIndex } from '../run-index.ts';
-import { namesText } from './describe.ts';
-import { faultLine, seenLines, type TimedLine } from './seen.ts';
+import { faultLine, seenLines, type TimedLine } from './lines.ts';
 
 /** Only the last action of a party under each topic is shown, and of too many the later topics go. */
 const topics = ['exit', 'election', 'server', 'sentinel', 'readiness'] as const;
@@ -115,7 +115,7 @@ function actionsIn(
 function stateText({ status, server, sentinel }: NodeView, { pods }: WorldState): string {
   const podAt = (host: string | null) =>
     [...pods.values()].find(({ pod }) => host !== null && pod.ips.includes(host))?.pod.name ??
-    host?.replace(/\.[^.]+\.svc\b.*/, '');
+    (host?.includes('.svc') ? host.split('.')[0] : host);
   if (server) {
     const { role, masterHost, masterLink } = server.replication;
     if (role === 'master') return 'answered as a master';

@@ -1,7 +1,7 @@
 /** The timed lines of a failure. They come from the evidence alone, and name no cause. */
 import { quantity } from '../../model/text/quantity.ts';
+import { namesText } from '../diagnostics/describe.ts';
 import type { IndexedFault } from '../run-index.ts';
-import { namesText } from './describe.ts';
 import { isFromFiles, type Loss } from './loss.ts';
 import type { MasterPeriod } from './master-periods.ts';
 

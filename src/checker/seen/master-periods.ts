@@ -50,13 +50,15 @@ export function rolesOf({ events, topology }: Pick<RunIndex, 'events' | 'topolog
   const periods: MasterPeriod[] = [];
   const current = new Map<string, Current>();
   for (const event of events) {
-    if (event.kind !== 'view' && event.kind !== 'target-gone') continue;
+    if (event.kind !== 'view' && event.kind !== 'target-gone' && event.kind !== 'pod-gone')
+      continue;
     const { atUs } = event;
-    const { uid, pod } = event.kind === 'view' ? event.view : event;
+    const { uid } = event.kind === 'view' ? event.view : event;
     const known = current.get(uid);
     // A further answer of the same process takes this back.
     if (known) known.server.stopUs = Math.min(known.server.stopUs, atUs);
     if (event.kind !== 'view' || !event.view.server) continue;
+    const { pod } = event.view;
     const { runId, myId, replication } = event.view.server;
     const last = known?.server.runId === runId ? known : null;
     const node = myId ?? runId;

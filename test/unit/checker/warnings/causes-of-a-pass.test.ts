@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { replicasLeftBehind } from '../../../../src/checker/causes/replicas-left-behind.ts';
 import { inOrder } from '../../../../src/checker/run-index.ts';
+import { secondMaster } from '../../../../src/checker/warnings/second-master.ts';
+import { topologyOf } from '../../../../src/topology/catalogue.ts';
 import { sentinelView, worldOf } from '../../topology/replication-world.ts';
 import { eventsOf } from '../causes/role-script.ts';
 import { at, indexedFault, runIndexOf } from '../small-index.ts';
@@ -39,4 +41,22 @@ test.each([
   ['a check has failed', { findings: [{ faultId: 'f1', verdict: 'fail' }] }],
 ])('there is no warning if %s', (_, change) => {
   expect(warnings(change)).toEqual([]);
+});
+
+test.each([
+  ['15 1 master, 18 0 new master, 28 0 follows 1', 1],
+  ['12 0 new master, 15 1 master, 28 0 follows 1', 1],
+  ['15 1 master, 18 0 new follows 1', 0],
+  ['15 1 master, 18 0 master, 28 0 follows 1', 0],
+  ['12 0 new master', 0],
+])('after a stop and %s, there are %i warnings of a second master', (script, count) => {
+  const expectation = { shards: [{ members: ['redis-0', 'redis-1', 'redis-2'] }] };
+  const faults = [indexedFault({ beginUs: 9e6, endUs: 60e6, before: worldOf(0), expectation })];
+  const run = {
+    events: eventsOf(`10 0 stops, ${script}`),
+    faults,
+    topology: topologyOf('sentinel'),
+  };
+  expect(secondMaster.detect(run, [])).toHaveLength(count);
+  expect(secondMaster.detect(run, [{ verdict: 'fail' }])).toEqual([]);
 });
