@@ -9,13 +9,7 @@ import { watchOnly } from './assert-only.ts';
 import { type Clients, startClients } from './clients/clients.ts';
 import { openLibraryClient } from './clients/library-client.ts';
 import { type ConsumerWatch, watchConsumers } from './consumers/watch-consumers.ts';
-import {
-  InsufficientLoad,
-  NoFaultTarget,
-  type RunContext,
-  SetupBroken,
-  type TopologyContext,
-} from './context.ts';
+import { NoFaultTarget, type RunContext, SetupBroken, type TopologyContext } from './context.ts';
 import { startChurn } from './data/churn.ts';
 import { emptyDataSet, fillDataSet } from './data/fill.ts';
 import { watchTransfers } from './data/transfers.ts';
@@ -143,15 +137,10 @@ async function testDeployed(context: RunContext, watching: OutsideWatch): Promis
     // The load is drained before the keys are removed, or requests in flight would recreate them.
     await using load = await phase(context, 'load-before', async () => {
       await clients.startLoad();
-      const steady = await steadyLoad(observed, keys, session, routes?.requests).catch(
-        async (error: unknown) => {
-          // A server that keeps restarting is the defect behind a load that gets no answers.
-          if (error instanceof InsufficientLoad || error instanceof SetupBroken)
-            await awaitSteadyPods(observed);
-          throw error;
-        },
-      );
-      return { ...steady, ofClients: clients.acknowledged };
+      return {
+        ...(await steadyLoad(observed, keys, session, routes?.requests)),
+        ofClients: clients.acknowledged,
+      };
     });
     await takeControlSamples(observed);
     await using churn = startChurn(observed, data);

@@ -10,6 +10,7 @@ import { type Line, labelled } from './terminal-lines.ts';
 /** These limits keep a result on one screen. The events take the room of one cause. */
 const maxCauses = 3;
 const maxDiagnostics = 2;
+const manyEvents = 8;
 const roomOfOnlyCause = { quotedLines: 10, snippetLines: 14 };
 const roomOfFirstCause = { quotedLines: 4, snippetLines: 6 };
 
@@ -85,7 +86,10 @@ function starvedLines({ starved, why, unanswered, observed, evidence }: Finding)
 /** A log ends with its error, whereas other lists begin with the most important line. */
 function seenLines(diagnostics: readonly Seen[], maxQuotedLines: number): Line[] {
   const said = diagnostics.filter(({ kind }) => kind !== 'events');
-  return said.slice(0, maxDiagnostics).flatMap(({ kind, summary, lines }, at) => {
+  const isCrowded = diagnostics.some(
+    ({ kind, lines }) => kind === 'events' && lines.length > manyEvents,
+  );
+  return said.slice(0, isCrowded ? 1 : maxDiagnostics).flatMap(({ kind, summary, lines }, at) => {
     const count = at === 0 ? maxQuotedLines : 1;
     const quoted = kind === 'exit' ? lines.slice(-count) : lines.slice(0, count);
     return [

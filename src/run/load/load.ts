@@ -5,6 +5,7 @@ import { DeadlineError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import { historyFile } from '../../model/operation.ts';
 import type { ClientRequest } from '../../pod/observer/observer-protocol.ts';
+import { livePods } from '../../topology/state.ts';
 import type { Session } from '../../workload/driver.ts';
 import { withoutKeepAlive } from '../../workload/http-target.ts';
 import { InsufficientLoad, type RunContext, type TopologyContext } from '../context.ts';
@@ -62,6 +63,9 @@ export async function steadyLoad(
     await load.drain();
     if (error instanceof InsufficientLoad) {
       await recordErrorCounts(context);
+      // A server that keeps restarting is the defect behind a load that gets no answers.
+      const containers = livePods(context.recorder.world).flatMap((pod) => pod.containers);
+      if (containers.some(({ restarts }) => restarts > 0)) await awaitSteadyPods(context);
       await throwIfLoadRefused(context);
       await throwIfWritesRefused(context);
     }
