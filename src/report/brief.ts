@@ -179,7 +179,9 @@ function failureLines(
         ? withoutEscapes(`Cause: ${text}`).split(/ (?=To decide, )/)
         : []),
       ...(advice ? [`${isGuess(check) ? 'If so' : 'Fix'}: ${advice}`] : []),
-      ...(fix?.place ? [`At: ${placeText(fix.place)}`] : []),
+      ...(fix?.place
+        ? [`At: ${placeText(fix.place)}${fix.snippet ? '; summary.md has a snippet' : ''}`]
+        : []),
     ].map((line) => `  ${line}`),
   ];
 }

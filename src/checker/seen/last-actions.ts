@@ -17,6 +17,8 @@ import { faultLine, seenLines, type TimedLine } from './lines.ts';
 /** Only the last action of a party under each topic is shown, and of too many the later topics go. */
 const topics = ['exit', 'election', 'server', 'sentinel', 'readiness'] as const;
 const maxActions = 6;
+/** Parties that do the same within this time share a line. */
+const togetherUs = 3_000_000;
 
 interface Action extends TimedLine {
   readonly topic: (typeof topics)[number];
@@ -39,7 +41,10 @@ export function lastActionLines(run: RunIndex, finding: Finding, account?: Fault
   }
   const actions = topics.flatMap((topic) => {
     const own = [...last.values()].filter((one) => one.topic === topic);
-    return [...Map.groupBy(own, ({ text }) => text)].map(([text, same]) => {
+    const firstAlike = (one: Action) =>
+      own.find(({ text, atUs }) => text === one.text && Math.abs(atUs - one.atUs) < togetherUs) ??
+      one;
+    return [...Map.groupBy(own, firstAlike)].map(([{ text }, same]) => {
       const names = namesText(same.map(({ who }) => who).sort());
       return {
         atUs: Math.max(...same.map(({ atUs }) => atUs)),
@@ -91,7 +96,12 @@ function actionsIn(
     const topic = view.kind ?? 'server';
     const before = (view.kind ? world.sentinels : world.views).get(view.uid);
     const text = stateText(view, world);
-    return before && stateText(before, world) === text ? [] : [{ topic, who: view.pod, text }];
+    if (before && stateText(before, world) === text) return [];
+    const hasGivenUp =
+      hasFlag(before, 'failover_in_progress') &&
+      !hasFlag(view, 'failover_in_progress') &&
+      hasFlag(view, 's_down');
+    return [{ topic, who: view.pod, text: hasGivenUp ? 'gave up a failover' : text }];
   }
   if (event.kind !== 'pod' || event.pod.terminating) return [];
   const { pod, part } = event;
@@ -110,6 +120,10 @@ function actionsIn(
   if (before?.ready === pod.ready) return exits;
   const text = pod.ready ? 'became ready' : before ? 'became unready' : 'created, and not ready';
   return [...exits, { topic: 'readiness', who: pod.name, text }];
+}
+
+function hasFlag(view: NodeView | undefined, flag: string): boolean {
+  return view?.sentinel?.masters.some(({ flags }) => flags.includes(flag)) ?? false;
 }
 
 function stateText({ status, server, sentinel }: NodeView, { pods }: WorldState): string {
