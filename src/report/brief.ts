@@ -172,7 +172,7 @@ function failureLines(
       ...events,
       ...seen,
       ...evidence
-        .filter((line) => line !== observed)
+        .filter((line) => !observed.includes(line))
         .slice(0, events.length + seen.length > 0 ? 1 : Math.min(3, quotes / 2))
         .map(withoutEscapes),
       ...(why && why !== unknownCause

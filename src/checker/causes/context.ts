@@ -154,6 +154,10 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
   const diagnosis = diagnose(run, fault);
   const isOutage = finding.id === 'outage-within-budget';
   const ofFix = fixContext(run, fault, finding.id === 'topology-formed' ? 0 : undefined);
+  const throughProxy = ofKind(run.events, 'service-clients').some(
+    ({ isProxy, service }) =>
+      isProxy || (service !== undefined && service === ofFix.declared?.proxy?.service),
+  );
   const context: CauseContext = {
     check: finding.id,
     fault,
@@ -167,7 +171,8 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     followsFailover:
       ofFix.topologyVariant !== null &&
       isOwnApp(run) &&
-      !ofKind(run.events, 'service-clients').some(({ service }) => service),
+      !throughProxy &&
+      run.plan.load.through === undefined,
     detectionMs:
       stoppedUs === null || suspectedUs === null ? null : (suspectedUs - stoppedUs) / 1000,
     wiped: wiped !== undefined,
@@ -186,10 +191,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     clusterDown: fault !== null && wasClusterDown(run, fault),
     writableReplica:
       ofKind(run.events, 'ledger').length === 0 && snapshots.some((one) => one.writableReplica),
-    throughProxy: ofKind(run.events, 'service-clients').some(
-      ({ isProxy, service }) =>
-        isProxy || (service !== undefined && service === ofFix.declared?.proxy?.service),
-    ),
+    throughProxy,
     unfenced: snapshots.some(({ fencedAfterMs }) => fencedAfterMs === null),
     loss: lossBehind(finding, sources),
     persistence: account ? persistenceOf(run, account) : null,
