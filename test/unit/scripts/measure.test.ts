@@ -46,6 +46,15 @@ test('the documented command for the variations takes the balanced seeds', () =>
   expect(listed.match(/^\d+/gm)?.map(Number)).toEqual(balancedSeeds(5001, 20));
 });
 
+test('the documented command for the causes takes 60 seeds', () => {
+  const script = join(import.meta.dirname, '../../../scripts/measure.ts');
+  const args = ['causes', '--seed', '200001', '--jobs', '4', '--list'];
+  const listed = execFileSync(process.execPath, [script, ...args], { encoding: 'utf8' });
+  expect(listed.match(/^\d+/gm)?.map(Number)).toEqual(
+    Array.from({ length: 60 }, (_, at) => 200001 + at),
+  );
+});
+
 test('counts results by group, sums lost writes and keeps the longest outage', () => {
   const result = { group: 'healthy', label: 'pass', expected: true };
   expect(
