@@ -47,6 +47,8 @@ data:
     # maxmemory: a full server refuses writes. It drops no key, and the kernel does not kill it.
     maxmemory 256mb
     maxmemory-policy noeviction
+    # Slow readers are disconnected before their replies fill the container's memory.
+    maxmemory-clients 64mb
 
     # master-delete: a replica that returns gets its copy at once, instead of after 5 s.
     repl-diskless-sync yes
@@ -56,17 +58,21 @@ data:
     # Usage: start.sh PROGRAM [ARGUMENT...]
     set -eu
     umask 077
+    # A shell as the first process of a container ignores SIGTERM unless it says otherwise.
+    trap 'exit 0' TERM
 
     # An empty requirepass is no password at all, and a line break would end the directive.
-    if [ -z "$REDISCLI_AUTH" ] || [ "$(printf %s "$REDISCLI_AUTH" | wc -l)" -gt 0 ]; then
+    if [ -z "$REDISCLI_AUTH" ] || [ "$(printf %s "$REDISCLI_AUTH${OTHER_PASSWORD:-}" | wc -l)" -gt 0 ]; then
       echo 'the password in the Secret is empty or has a line break' >&2
       exit 1
     fi
     quoted=$(printf %s "$REDISCLI_AUTH" | sed 's/[\"]/\\&/g')
+    other=$(printf %s "${OTHER_PASSWORD:-}" | sed 's/[\"]/\\&/g')
 
     # printf is built into the shell, so the password is in no argument list.
     {
       printf 'requirepass "%s"\nmasterauth "%s"\n' "$quoted" "$quoted"
+      [ -z "$other" ] || printf 'user default on ">%s" ">%s" ~* &* +@all\n' "$quoted" "$other"
       # master-delete: a new pod has a new address, and nodes.conf has the old one.
       printf 'cluster-announce-ip %s\n' "$POD_IP"
     } > /run/redis/own.conf
@@ -84,6 +90,14 @@ data:
       fi
     done
 
+    # Only a master's line has a ninth field: its slots.
+    id=$(awk '$3 ~ /myself/ && NF > 8 { print $1 }' /data/nodes.conf 2>/dev/null) || :
+    if [ -n "$id" ]; then
+      /conf/yield.sh "$id" & wait $!
+      # late-master: this server may have been replaced, or be about to be. So it refuses writes until confirm.sh ends.
+      echo 'min-replicas-to-write 99' >> /run/redis/own.conf
+      /conf/confirm.sh "$id" &
+    fi
     if [ -s /data/nodes.conf ]; then /conf/introduce.sh & fi
 
     # Newer Redis 8 needs this option for a cluster bus without TLS, which the NetworkPolicy guards instead.
@@ -93,6 +107,57 @@ data:
     fi
 
     exec "$@"
+  yield.sh: |
+    #!/bin/sh
+    # Usage: yield.sh ID, before a former master starts.
+    # process-kill: on a slow disk, the file lacks writes that the replica has. The replica would copy that file,
+    # so it takes over first.
+    id=$1
+    ask() { timeout 2 redis-cli -h "$replica" "$@" 2>/dev/null | tr -d '\r'; }
+    since() { echo $(($(date +%s) - $1)); }
+    written=$(stat -c %Y /data/appendonlydir/*.aof 2>/dev/null | sort -n | tail -n 1)
+
+    for replica in $(sed -n "s/^[^ ]* \([^ ,]*\):[0-9]*@[^ ]* [^ ]* $id .*/\1/p" /data/nodes.conf); do
+      began=$(date +%s)
+      while :; do
+        state=$(ask cluster nodes; ask info replication)
+        case "$state" in
+          *"myself,slave $id "*role:slave*)
+            down=$(echo "$state" | sed -n 's/^master_link_down_since_seconds://p')
+            # A replica has no newer data if it has not synced since its start, or left well before the last write.
+            if [ "$down" = -1 ] || [ "${down:-0}" -gt $(($(since "${written:-0}") + 10)) ]; then break; fi
+            # two-masters: there may be too few voters. No vote is needed while the only rival waits here.
+            how=force; [ "$(since "$began")" -lt 10 ] || how=takeover
+            echo "yield.sh: asked $replica to take over: $(ask cluster failover $how)" ;;
+          *myself*role:*) break ;;
+          # all-delete: the address may be an old one.
+          *) [ "$(since "$began")" -lt 4 ] || { echo "yield.sh: starting without $replica: ${state:-no reply}"; break; } ;;
+        esac
+        sleep 1
+      done
+    done
+  confirm.sh: |
+    #!/bin/sh
+    # Usage: confirm.sh ID. Lets a former master take writes once no election can replace it: a majority of the
+    # nodes hears it as a master, and none that it reaches says otherwise. An error is no confirmation.
+    id=$1
+    nodes() { timeout 2 redis-cli -h "$1" cluster nodes 2>/dev/null; }
+    is_settled() {
+      own=$(nodes 127.0.0.1)
+      case "$own" in *myself*) ;; *) return 1 ;; esac
+      echo "$own" | awk '$3 ~ /myself/ && NF == 8 { replaced = 1 } END { exit !replaced }' && return 0
+      votes=1
+      for peer in $(echo "$own" | awk '$3 == "master" || $3 == "slave" { sub(/:[0-9]*@.*/, "", $2); print $2 }'); do
+        # The 0 says that no ping is unanswered.
+        nodes "$peer" | grep -q "^$id $POD_IP:[^ ]* master - 0 .* connected [0-9]" || return 1
+        votes=$((votes + 1))
+      done
+      [ $((2 * votes)) -gt "$(echo "$own" | grep -cv handshake)" ]
+    }
+    echo 'confirm.sh: refusing writes until the peers confirm the role; if they cannot, see "When a pod waits" in the manual'
+    fence=$(sed -n 's/^min-replicas-to-write //p' /conf/redis.conf)
+    until is_settled && [ "$(timeout 2 redis-cli config set min-replicas-to-write "${fence:-0}")" = OK ]; do sleep 0.5; done
+    echo 'confirm.sh: the role is settled'
   form.sh: |
     #!/bin/sh
     # Forms the cluster from six lines of "ZONE ADDRESS:PORT". redis-cli refuses a node that has keys or peers.
@@ -133,6 +198,11 @@ data:
       case "$link" in *role:master* | *master_link_status:up*) return 0 ;; esac
       nodes=$(ask 127.0.0.1 cluster nodes)
       master=$(echo "$nodes" | sed -n 's/^[^ ]* [^ ]* [^ ]*myself[^ ]* \([0-9a-f]*\) .*/\1/p')
+      # late-master: Redis elects no replica that has not synced since its start, because its copy may be old.
+      if [ -z "${said:-}" ] && echo "$nodes" | grep -q "^$master [^ ]* master,fail"; then
+        said='waiting for the master; if it is gone for good, see "When a pod waits" in the manual'
+        echo "introduce.sh: $said"
+      fi
       address=$(echo "$nodes" | sed -n "s/^$master \([^ ,]*\):[0-9]*@.*/\1/p")
       case "$address" in
         '' | "$(echo "$link" | sed -n 's/^master_host://p')") ;;
@@ -147,7 +217,7 @@ data:
 
     told=' '
     left=$peers
-    while [ "$left" != ' ' ] && [ -n "$left" ] || ! in_step; do
+    until in_step && [ "$left" = ' ' ]; do
       sleep 1
       id=$(ask 127.0.0.1 cluster myid) || continue
       left=' '
@@ -166,7 +236,7 @@ data:
     #!/bin/sh
     # The preStop hook: a master makes its replica the master before it stops. CLUSTER FAILOVER pauses
     # writes until the replica has all of them, so none is lost. Takes about 2 s, and at most about 40.
-    # When it fails, the pod has a FailedPreStopHook event and stops as it would without the hook.
+    # When it fails, the pod has a FailedPreStopHook event and stops with its writes paused.
     set -u
 
     cli() { timeout 2 redis-cli --raw "$@" 2>/dev/null | tr -d '\r'; }
@@ -174,7 +244,8 @@ data:
     replication() { cli -h "$1" info replication | sed -n "s/^$2://p"; }
     # Kubernetes discards the output of a hook that succeeds, so write to the container's log.
     log() { { echo "handover.sh: $*" >> /proc/1/fd/1; } 2>/dev/null || :; }
-    fail() { log "$*"; echo "handover.sh: $*" >&2; exit 1; }
+    # late-master: a write that a master took after a failed handover would be on its own disk alone.
+    fail() { cli client pause 60000 write > /dev/null; log "$*"; echo "handover.sh: $*" >&2; exit 1; }
     # within SECONDS COMMAND...: repeats the command until it succeeds or the time is up.
     within() {
       deadline=$(($(date +%s) + $1)); shift
@@ -202,12 +273,15 @@ data:
     within 10 rewritten
 
     # Only a master's line in CLUSTER NODES has a ninth field: its slots.
-    [ -n "$(cli cluster nodes | awk '$3 ~ /myself/ { print $9 }')" ] || exit 0
+    nodes=$(cli cluster nodes)
+    case "$nodes" in *myself*) ;; *) fail "the role is unknown: ${nodes:-no reply}" ;; esac
+    [ -n "$(echo "$nodes" | awk '$3 ~ /myself/ { print $9 }')" ] || exit 0
 
     within 10 find_successor || fail 'no replica has caught up in 10 s'
     # all-delete: the replica may win and stop before this server hears of it. Redis's own pause would then end,
     # and later writes would be lost.
-    cli client pause 60000 write > /dev/null
+    reply=$(cli client pause 60000 write)
+    [ "$reply" = OK ] || fail "cannot pause writes: ${reply:-no reply}"
     reply=$(cli -h "$successor" cluster failover)
     [ "$reply" = OK ] || fail "$successor does not take over: ${reply:-no reply}"
     # Redis abandons a manual failover after 5 s.
@@ -223,7 +297,9 @@ data:
     state=$(printf 'info persistence\ninfo replication\ncluster info\ncluster nodes\n' | redis-cli --raw)
     has() { case "$state" in *"$1"*) ;; *) return 1 ;; esac; }
 
+    echo "$state" | grep -m 1 '^[A-Z][A-Z]* ' && exit 1 # an error reply
     has loading:1 && exit 1
+    [ "$(redis-cli --raw config get min-replicas-to-write | tail -n 1)" != 99 ] || { echo 'the role is not confirmed'; exit 1; }
     # delete-with-claim: a node outside the cluster is ready only until there is one. It would mislead clients.
     if has cluster_slots_assigned:0; then
       # The clients' Service has the StatefulSet's name.
@@ -297,6 +373,8 @@ metadata:
 spec:
   # node-drain: one pod at a time, so that a master always has a replica to hand over to.
   maxUnavailable: 1
+  # A pod that is not ready anyway does not block a drain.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app: redis-cluster
@@ -312,6 +390,8 @@ spec:
   replicas: 6
   # all-delete: if they started in order, a pod that waits for its peers would keep them from starting.
   podManagementPolicy: Parallel
+  # A rollout stops at a pod that is ready only for a moment.
+  minReadySeconds: 5
   selector:
     matchLabels:
       app: redis-cluster
@@ -371,6 +451,12 @@ spec:
                 secretKeyRef:
                   name: redis-cluster-auth
                   key: password
+            - name: OTHER_PASSWORD # accepted too, while the password changes
+              valueFrom:
+                secretKeyRef:
+                  name: redis-cluster-auth
+                  key: other-password
+                  optional: true
             - name: REPLICAS # as above
               value: '6'
             - name: POD_NAME

@@ -38,6 +38,8 @@ data:
     # maxmemory: a full server refuses writes. It drops no key, and the kernel does not kill it.
     maxmemory 256mb
     maxmemory-policy noeviction
+    # Slow readers are disconnected before their replies fill the container's memory.
+    maxmemory-clients 64mb
 
     # master-delete: a replica that returns gets its copy at once, instead of after 5 s.
     repl-diskless-sync yes
@@ -57,11 +59,12 @@ data:
     trap 'exit 0' TERM
 
     # An empty requirepass is no password at all, and a line break would end the directive.
-    if [ -z "$REDISCLI_AUTH" ] || [ "$(printf %s "$REDISCLI_AUTH" | wc -l)" -gt 0 ]; then
+    if [ -z "$REDISCLI_AUTH" ] || [ "$(printf %s "$REDISCLI_AUTH${OTHER_PASSWORD:-}" | wc -l)" -gt 0 ]; then
       echo 'the password in the Secret is empty or has a line break' >&2
       exit 1
     fi
     quoted=$(printf %s "$REDISCLI_AUTH" | sed 's/[\"]/\\&/g')
+    other=$(printf %s "${OTHER_PASSWORD:-}" | sed 's/[\"]/\\&/g')
 
     # The pod's name in the cluster's DNS, as the kubelet wrote it: redis-0.redis-nodes.NAMESPACE.svc.…
     self=$(sed -n "s/^[^#]*[[:space:]]\($POD_NAME\.[^[:space:]]*\).*/\1/p" /etc/hosts | head -n 1)
@@ -119,8 +122,9 @@ data:
     began=$(date +%s)
     waited() { [ $(($(date +%s) - began)) -ge "$1" ]; }
     has_data() { [ -e /data/appendonlydir ] || [ -s /data/dump.rdb ]; }
+    # A server that answers with an error may be one too.
     has_successor() {
-      for host in $others; do cli -h "$host" info replication; done | grep -qE '^(role:master|slave_priority:[1-9])'
+      for host in $others; do cli -h "$host" info replication; done | grep -qE '^(role:master|slave_priority:[1-9]|[A-Z]+ )'
     }
     # A server that is still loading answers with an error.
     others_are_empty() {
@@ -133,7 +137,7 @@ data:
       votes=$(views | grep -cF " $self")
       [ "$votes" = "$REPLICAS" ] || { waited 30 && [ "$votes" -gt $((REPLICAS / 2)) ]; }
     }
-    allow_promotion() { [ "$(cli -h "$1" config set replica-priority 100)" = OK ]; }
+    allow_promotion() { [ "$(cli config set replica-priority 100)" = OK ]; }
     # pair-delete: a Sentinel promotes no replica that lost the master 10 x down-after before it did.
     # So after a long outage only one that saw it begin can fail over, and a new one may win each election.
     urge_failover() {
@@ -160,10 +164,10 @@ data:
       else
         if { has_data && is_confirmed; } || others_are_empty; then master=; break; fi
         awaited='the other pods to show that they have no newer data'
-        # delete-with-claim: this disk is lost, so a copy from another disk is the best that is left.
-        has_data || for host in $others; do
-          if cli -h "$host" info keyspace | grep -q '^db'; then allow_promotion "$host"; fi
-        done
+        # delete-with-claim: this disk is lost. Restarted servers have no offsets by which to compare their copies.
+        if ! has_data && for host in $others; do cli -h "$host" info keyspace; done | grep -q '^db'; then
+          awaited='an operator to choose the newest copy; see "When a pod waits" in the manual'
+        fi
       fi
       [ "$awaited" = "$said" ] || say "waiting for $awaited"
       said=$awaited
@@ -175,6 +179,7 @@ data:
     # printf is built into the shell, so the password is in no argument list.
     {
       printf 'requirepass "%s"\nmasterauth "%s"\n' "$quoted" "$quoted"
+      [ -z "$other" ] || printf 'user default on ">%s" ">%s" ~* &* +@all\n' "$quoted" "$other"
       # master-delete: each new address would leave a stale entry in the Sentinels.
       printf 'replica-announce-ip %s\nreplica-announce-port 6379\n' "$self"
       [ -z "$master" ] || printf 'replicaof %s 6379\nreplica-priority 0\n' "$master"
@@ -186,7 +191,7 @@ data:
       cli info replication | grep -qE '^(role:master|master_link_status:up)' && [ "$(field localhost flags)" = master ]
     }
     if [ -n "$master" ]; then
-      until in_sync && allow_promotion localhost; do sleep 1; done &
+      until in_sync && allow_promotion; do sleep 1; done &
     fi
     exec "$1" /conf/redis.conf
   sentinel.sh: |
@@ -208,6 +213,7 @@ data:
     {
       printf 'port 26379\ndir /data/sentinel\n'
       printf 'requirepass "%s"\nsentinel sentinel-pass "%s"\n' "$quoted" "$quoted"
+      [ -z "$other" ] || printf 'user default on ">%s" ">%s" ~* &* +@all\n' "$quoted" "$other"
       # master-delete: with a new id or address, the others would count this Sentinel twice.
       printf 'sentinel myid %s\n' "$(printf %s "$self" | sha1sum | cut -c 1-40)"
       printf 'sentinel resolve-hostnames yes\nsentinel announce-hostnames yes\n'
@@ -240,7 +246,8 @@ data:
     replication() { cli -h "$1" info replication | tr -d '\r' | sed -n "s/^$2://p"; }
     # Kubernetes discards the output of a hook that succeeds, so write to the container's log.
     log() { { echo "handover.sh: $*" >> /proc/1/fd/1; } 2>/dev/null || :; }
-    fail() { log "$*"; echo "handover.sh: $*" >&2; exit 1; }
+    # late-master: a write that a master took after a failed handover would be on its own disk alone.
+    fail() { cli client pause 60000 write > /dev/null; log "$*"; echo "handover.sh: $*" >&2; exit 1; }
     # within SECONDS COMMAND...: repeats the command until it succeeds or the time is up.
     within() {
       deadline=$(($(date +%s) + $1)); shift
@@ -295,7 +302,8 @@ data:
     rewritten() { ! cli info persistence | grep -qE '^aof_rewrite_(in_progress|scheduled):1'; }
     within 10 rewritten
 
-    [ "$(role_of 127.0.0.1)" = master ] || exit 0
+    role=$(role_of 127.0.0.1)
+    case "$role" in master) ;; slave) exit 0 ;; *) fail "the role is unknown: ${role:-no reply}" ;; esac
 
     # Before the pause, so that clients do not wait for a replica that is far behind.
     within 15 find_sentinel || fail 'no Sentinel with replicas that have caught up in 15 s'
@@ -319,9 +327,10 @@ data:
   ready.sh: |
     #!/bin/sh
     # The readiness probe: this server is the master, or a replica that has the data and may be promoted.
-    case "$(redis-cli info replication)" in
+    state=$(redis-cli info replication)
+    case "$state" in
       *role:master* | *master_link_status:up*slave_priority:[1-9]*) ;;
-      *) exit 1 ;;
+      *) echo "$state" | grep -E '^([A-Z]+ |master_link_status|slave_priority)'; exit 1 ;;
     esac
 ---
 apiVersion: v1
@@ -351,6 +360,8 @@ metadata:
 spec:
   # node-drain: one pod at a time, so that a master always has a replica to hand over to.
   maxUnavailable: 1
+  # A pod that is not ready anyway does not block a drain.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app: redis
@@ -366,6 +377,8 @@ spec:
   replicas: 3
   # all-delete: if they started in order, a pod that waits for its peers would keep them from starting.
   podManagementPolicy: Parallel
+  # A rollout stops at a pod that is ready only for a moment.
+  minReadySeconds: 5
   selector:
     matchLabels:
       app: redis
@@ -434,6 +447,12 @@ spec:
                 secretKeyRef:
                   name: redis-sentinel-auth
                   key: password
+            - name: OTHER_PASSWORD # accepted too, while the password changes
+              valueFrom:
+                secretKeyRef:
+                  name: redis-sentinel-auth
+                  key: other-password
+                  optional: true
           ports:
             - name: redis
               containerPort: 6379

@@ -67,7 +67,7 @@ describe.each([
       others.map(({ id }) => id),
       stdout,
     ).toEqual(['sentinel-delete', 'long-outage', ...onlyForSentinels]);
-    for (const { id, figures } of rows.filter((row) => /delete|drain|rolling/.test(row.id))) {
+    for (const { id, figures } of rows.filter((row) => /delete|drain|rolling|late/.test(row.id))) {
       if (figures) expect(figures.lost, id).toBe(0);
     }
   });

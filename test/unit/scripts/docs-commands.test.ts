@@ -53,6 +53,10 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   'npm install --global .': ['test/bundle/pack.test.ts', "'--global'"],
   'npx redis-k8s-chaos': ['test/bundle/pack.test.ts', "'npx', ['--offline', 'redis-k8s-chaos'"],
   'npm run measure -- NAME': ['test/unit/scripts/measure.test.ts', 'can be planned'],
+  'npm run measure -- causes --seed 200001 --jobs 4': [
+    'test/unit/scripts/measure.test.ts',
+    "'causes', '--seed'",
+  ],
   'npm run measure -- charts': ['test/unit/scripts/measure-charts.test.ts', 'measureCharts('],
   'npm run measure -- clients': ['test/unit/scripts/measure.test.ts', 'clientRuns('],
   'npm run measure -- mutations': ['test/unit/scripts/mutations.test.ts', 'measureMutations('],

@@ -4,6 +4,15 @@ import { failed, run, shells } from './shipped-script.ts';
 /** Goal: the hardened scripts decide safely in the states that no row of the suite is sure to reach. */
 
 describe.each(shells.map((shell) => [shell.join(' '), shell] as const))('in %s', (_, shell) => {
+  test.each(['cluster', 'sentinel'])(
+    'the hook of %s takes an error for no role, and fails',
+    (name) => {
+      expect(
+        run(shell, `${name}-hardened.yaml`, 'handover.sh', '*) echo NOAUTH no login ;;'),
+      ).toEqual(failed('the role is unknown: NOAUTH', ['127.0.0.1 client pause 60000 write']));
+    },
+  );
+
   describe('sentinel-hardened', () => {
     const file = 'sentinel-hardened.yaml';
     const namedBy = (hosts: string) => `
@@ -42,17 +51,21 @@ describe.each(shells.map((shell) => [shell.join(' '), shell] as const))('in %s',
     test.each([
       ['it is empty and one peer is silent', empty('redis-1'), {}],
       ['only its own Sentinel names it', namedBy('localhost'), data],
+      [
+        'a peer answers with an error',
+        `'redis-2 info replication') echo BUSY script ;;${namedBy('*')}`,
+        data,
+      ],
       ['a replica can take over', successor + namedBy('*'), data],
     ])('a server waits for another master if %s', (_name, replies, files) => {
       const { stderr } = start(replies, files);
       expect(stderr).toContain('replicaof redis-2.ns 6379\nreplica-priority 0');
     });
 
-    test('a master that lost its disk lets only a peer with keys be promoted', () => {
+    test('a master that lost its disk lets no peer be promoted', () => {
       const { stderr, changes } = start(withKeys + empty('*') + namedBy('*'));
       expect(stderr).toContain('replicaof redis-2.ns');
-      expect(changes).toContain('redis-2 config set replica-priority 100');
-      expect(changes).not.toContain('redis-1 config set replica-priority 100');
+      expect(changes.filter((command) => command.startsWith('redis-'))).toEqual([]);
     });
 
     test.each([
@@ -60,8 +73,8 @@ describe.each(shells.map((shell) => [shell.join(' '), shell] as const))('in %s',
       ['master', 0, false],
       ['master,failover_in_progress', 100, false],
     ])(
-      'with the flags %s and priority %i, the hook pauses writes: %s',
-      (flags, priority, pauses) => {
+      'with the flags %s and priority %i, the hook pauses writes, and hands over: %s',
+      (flags, priority, handsOver) => {
         const replies = `
         *' role') echo master ;;
         *'sentinel master m') printf '%s\\n' flags ${flags} ;;
@@ -69,8 +82,9 @@ describe.each(shells.map((shell) => [shell.join(' '), shell] as const))('in %s',
         *'sentinel replicas m') printf '%s\\n' ip redis-2.ns flags slave slave-priority ${priority} ;;
         *' info'*) lines master_repl_offset:9 slave_repl_offset:9 state=online ;;`;
         const { status, changes } = run(shell, file, 'handover.sh', replies);
-        expect(changes.includes('127.0.0.1 client pause 60000 write')).toBe(pauses);
-        expect(status).toBe(pauses ? 0 : 1);
+        expect(changes).toContain('127.0.0.1 client pause 60000 write');
+        expect(changes.join().includes('failover')).toBe(handsOver);
+        expect(status).toBe(handsOver ? 0 : 1);
       },
     );
 
@@ -87,6 +101,28 @@ describe.each(shells.map((shell) => [shell.join(' '), shell] as const))('in %s',
   describe('cluster-hardened', () => {
     const file = 'cluster-hardened.yaml';
 
+    // The script's argument, which is its node's id, is `server`.
+    test.each([
+      ['has just lost it', 'server', 1, 'force', ['force']],
+      ['finds too few voters', 'server', 1, 'takeover', ['force', 'takeover']],
+      ['has not synced since its start', 'server', -1, 'force', []],
+      ['left long before its last write', 'server', 500, 'force', []],
+      ['follows another master', 'other', 1, 'force', []],
+    ])(
+      'a former master yields as it must to a replica that %s',
+      (_name, master, down, winning, requests) => {
+        const replies = `
+        *nodes) sent ${winning} && echo 'r :1 myself,master - 0' || echo 'r :1 myself,slave ${master} 0' ;;
+        *' info'*) lines role:slave master_link_down_since_seconds:${down} ;;`;
+        const files = { 'nodes.conf': 'r peer:6379@16379 slave server 0 0 1 connected\n' };
+        const { status, changes } = run(shell, file, 'yield.sh', replies, files);
+        expect([status, ...new Set(changes)]).toEqual([
+          0,
+          ...requests.map((how) => `peer cluster failover ${how}`),
+        ]);
+      },
+    );
+
     test('the hook resumes writes only on a replica', () => {
       const hook = (role: string) =>
         run(
@@ -98,7 +134,7 @@ describe.each(shells.map((shell) => [shell.join(' '), shell] as const))('in %s',
           *' info'*) lines role:${role} slave0:ip=b,state=online master_repl_offset:9 slave_repl_offset:9 ;;`,
         );
       const request = ['127.0.0.1 client pause 60000 write', 'b cluster failover'];
-      expect(hook('master')).toEqual(failed('was not elected', request));
+      expect(hook('master')).toEqual(failed('was not elected', [...request, request[0]]));
       expect(hook('slave').changes).toEqual([...request, '127.0.0.1 client unpause']);
     });
 
