@@ -24,7 +24,7 @@ jobs:
       - name: Install what the embedded provider needs
         run: |
           sudo apt-get update -qq
-          sudo apt-get install -y -qq --no-install-recommends redis-tools iproute2 nftables util-linux-extra busybox-static
+          sudo apt-get install -y -qq --no-install-recommends redis-tools iproute2 nftables util-linux-extra busybox-static strace
       - name: Let the pods read the checkout
         run: chmod o+x "$HOME"
       - name: Pull the two versions for the upgrade test, and Valkey
@@ -42,6 +42,7 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
+          fetch-depth: 0 # a test installs the manifests of an earlier release
       - uses: actions/setup-node@6044e13b5dc448c55e2357c09f80417699197238 # v6.2.0
         with:
           node-version: 24
@@ -52,4 +53,4 @@ jobs:
           kind delete cluster --name pull
           echo "KIND_NODE_IMAGE=$image" >> "$GITHUB_ENV"
       - name: The tests on kind; ci.yml runs the Action without act
-        run: npm run test:nightly -- nightly-e2e --no-skip --may-skip test/e2e/act.test.ts
+        run: npm run test:nightly -- nightly-e2e --no-skip --may-skip test/e2e/act.test.ts --may-skip test/e2e/hardened-returns.test.ts

@@ -5,6 +5,7 @@ import type { Plan } from '../model/plan.ts';
 import { type BatteryEntry, battery } from '../model/suite.ts';
 import type { Timing } from '../topology/topology.ts';
 import type { Fault, FaultTraits } from './fault.ts';
+import { allReboot } from './node/all-reboot.ts';
 import { blackhole } from './node/blackhole.ts';
 import { busPartition } from './node/bus-partition.ts';
 import { containerRestart } from './node/container-restart.ts';
@@ -27,6 +28,7 @@ import { allDelete } from './pods/all-delete.ts';
 import { allDeleteWithClaims } from './pods/all-delete-with-claims.ts';
 import { deleteWithClaim } from './pods/delete-with-claim.ts';
 import { imageUpgrade } from './pods/image-upgrade.ts';
+import { lateMaster } from './pods/late-master.ts';
 import { masterDelete } from './pods/master-delete.ts';
 import { operatorAway } from './pods/operator-away.ts';
 import { podZero } from './pods/pod-zero.ts';
@@ -51,6 +53,7 @@ const catalogue: Readonly<Record<FaultName, Fault>> = {
   'sentinel-delete': sentinelDelete,
   'shard-delete': shardDelete,
   'all-delete': allDelete,
+  'late-master': lateMaster,
   'pod-zero': podZero,
   'two-masters': twoMasters,
   'delete-with-claim': deleteWithClaim,
@@ -70,6 +73,7 @@ const catalogue: Readonly<Record<FaultName, Fault>> = {
   'node-stop': nodeStop,
   'node-drain': nodeDrain,
   'zone-outage': zoneOutage,
+  'all-reboot': allReboot,
   loss,
   dns,
   delay,
@@ -122,6 +126,12 @@ export function promotionAfter(
   const isMaster = targets.some(({ role }) => role === 'master');
   const isDetected = takeover !== 'none' && takeover !== 'commanded';
   return isMaster && faultClass === 'one-pod' && isDetected ? promotion : null;
+}
+
+/** Whether the pods' nodes decide which servers the fault takes. */
+export function dependsOnPlacement(name: FaultName): boolean {
+  const fault = findFault(name);
+  return fault.takesNode === true && fault.class !== 'all';
 }
 
 export const faultTable: readonly [FaultName, string][] = faults.map(({ name, summary }) => [

@@ -202,6 +202,8 @@ interface StepsWhileHeld {
   outlastLivenessProbes(): Promise<void>;
   /** If a replica has taken over, waits until the clients have followed it. */
   awaitClientsOfNewMaster(): Promise<void>;
+  /** Releases every target but the last master, and waits until they have given that one up. */
+  returnPeersFirst(): Promise<void>;
   /** Measures the dose and heals now, even if an overlapping fault goes on. */
   release(): Promise<void>;
 }
@@ -310,6 +312,8 @@ export interface Fault extends FaultTraits {
   readonly changesWorkloads?: true;
   /** The fault rolls the servers' pods. Says what changes in the template besides an annotation. */
   readonly rollsTo?: 'same-images' | 'to-images' | 'to-setup';
+  /** Without its hold, the fault would be another one. */
+  readonly isAlwaysHeld?: true;
   /** The fault keeps a core busy, which would starve parallel runs. */
   readonly takesCore?: true;
   /** The fault takes down a whole node, so the cluster needs several nodes. */

@@ -72,6 +72,7 @@ export const battery: readonly BatteryEntry[] = [
   { ...row('busy-script', 1), optInWhenExisting: true },
   { ...row('long-outage', 3), needsClient: true, optInWhenExisting: true },
   { ...row('all-delete', 3), risksData: true, afterFailover: true },
+  { ...row('late-master', 3), risksData: true, needsFailover: true, afterFailover: true },
   {
     ...row('master-delete', 1.5),
     id: 'pair-delete',
@@ -97,6 +98,8 @@ export const battery: readonly BatteryEntry[] = [
       thenMaster('returned'),
     ],
   },
+  // On kind, its worker may need a new cluster.
+  { ...row('all-reboot', 3), risksData: true, afterFailover: true },
 ];
 
 export const batteryIds = battery.map(({ id }) => id);

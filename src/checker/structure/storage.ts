@@ -64,17 +64,22 @@ export function storageOf(run: RunIndex): Storage {
     (key: string) =>
     ({ name }: Shard) =>
       run.covers(name, key);
-  // Whether data outlives a joint group is just what the claim `majority` is about.
-  const jointUntilUs = faults.findLast(({ traits }) => traits?.joint)?.endUs;
+  // Whether data outlives a joint group is just what the claim `majority` is about. The same
+  // holds for `all` where no server could save at its end.
+  const claimedUntilUs = faults.findLast(
+    (fault) =>
+      fault.traits?.joint || (traitsOf(fault).class === 'all' && traitsOf(fault).ends === 'power'),
+  )?.endUs;
   return {
     ofWrite(account, lost) {
-      if (jointUntilUs !== undefined && (history.startUs[lost] ?? 0) < jointUntilUs) return null;
+      if (claimedUntilUs !== undefined && (history.startUs[lost] ?? 0) < claimedUntilUs)
+        return null;
       if (oldestUs(account.key) < (history.startUs[lost] ?? 0)) return 'sure';
       const earliestUs = (history.endUs[lost] ?? 0) - 2 * wideningUs(history, lost);
       return contradictionSince(earliestUs, ownerOf(account.key));
     },
     ofKey: (key) =>
-      jointUntilUs === undefined
+      claimedUntilUs === undefined
         ? contradictionSince(Number.NEGATIVE_INFINITY, ownerOf(key))
         : null,
   };

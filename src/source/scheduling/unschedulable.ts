@@ -1,4 +1,4 @@
-import { findFault } from '../../fault/catalogue.ts';
+import { dependsOnPlacement } from '../../fault/catalogue.ts';
 import { objectName, positionOf } from '../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -36,7 +36,7 @@ export function nodesNeeded(objects: readonly KubeObject[]): NodeCount | null {
 export function mayAddNodes({ provider, faults }: Plan): boolean {
   const { name, nodes, singleNode, zones, reuseCluster } = provider;
   const isOpen = nodes === 1 && !singleNode && zones === undefined && reuseCluster === undefined;
-  const losesNode = stepsOf(faults).some(({ fault }) => findFault(fault).takesNode);
+  const losesNode = stepsOf(faults).some(({ fault }) => dependsOnPlacement(fault));
   return (name === 'kind' || name === 'auto') && isOpen && !losesNode;
 }
 

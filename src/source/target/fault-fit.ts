@@ -1,6 +1,6 @@
 /** Whether a plan's faults can run: the one test of `plan`, `run`, `suite` and lint's commands. */
 
-import { findFault } from '../../fault/catalogue.ts';
+import { dependsOnPlacement, findFault } from '../../fault/catalogue.ts';
 import { claimTemplateNames, namedClaims } from '../../kube/claims.ts';
 import { operatorOwner } from '../../kube/owned-workloads.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
@@ -99,8 +99,8 @@ export function hasSentinels({ objects, servers }: DeclaredFacts): boolean {
 }
 
 /**
- * Gives a single server the worker on which its disk can lose power. For several servers the number
- * of nodes decides what is lost together, so the user chooses it.
+ * Adds the worker on which all servers reboot, or a single server's disk loses power. Otherwise the
+ * number of nodes decides what is lost together, so the user chooses it.
  */
 export function withNeededWorker(
   plan: Plan,
@@ -109,12 +109,11 @@ export function withNeededWorker(
   const { provider, faults } = plan;
   const needsWorker = stepsOf(faults).some(({ fault, hold }) => {
     const { takesNode, needs } = findFault(fault);
-    return takesNode && needsDisks(needs(hold));
+    const isLoneDisk = needsDisks(needs(hold)) && declaredPodCount(objects, servers) === 1;
+    return takesNode && (isLoneDisk || !dependsOnPlacement(fault));
   });
   const mayGrow = provider.nodes === 1 && !provider.reuseCluster && !isUsersCluster(provider.name);
-  return needsWorker && mayGrow && declaredPodCount(objects, servers) === 1
-    ? { ...plan, provider: { ...provider, nodes: 2 } }
-    : plan;
+  return needsWorker && mayGrow ? { ...plan, provider: { ...provider, nodes: 2 } } : plan;
 }
 
 export function needsDisks(needs: readonly Capability[]): boolean {
@@ -128,7 +127,7 @@ function missingWorker(
   facts: DeclaredFacts,
 ): string | null {
   const isOurs = !provider.reuseCluster && !isUsersCluster(facts.provider);
-  if (!findFault(fault).takesNode || !isOurs || provider.nodes !== 2) return null;
+  if (!dependsOnPlacement(fault) || !isOurs || provider.nodes !== 2) return null;
   // A pod with a toleration or a node's name may run on the control plane.
   const mayEscape = facts.servers
     .map(podSpecOf)

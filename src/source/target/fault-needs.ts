@@ -133,6 +133,8 @@ function refuseStep(plan: Plan, step: FaultStep, provider: ProviderName): void {
       `return: ${step.return}: the ${provider} provider cannot time a restart; leave it out, or run with --provider embedded`,
     );
   }
+  if (findFault(name).isAlwaysHeld && hold === 'none')
+    throw new UsageError(`fault ${name} keeps a pod down; leave out --hold none`);
   const needs = findFault(name).needs(hold);
   const missing = needs.filter((need) => !capabilitiesOf[provider].has(need));
   if (missing.length === 0) {

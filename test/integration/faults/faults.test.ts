@@ -5,6 +5,7 @@ import type { FaultName } from '../../../src/model/fault.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import { clusterManifest } from '../../support/broken-cluster.ts';
 import { runForVerdict, starvation, worstLagMs } from '../../support/machine/run-for-verdict.ts';
+import { expectFailedReboot } from '../../support/reboot-row.ts';
 import {
   finding,
   openWorkspace,
@@ -417,6 +418,37 @@ describe.concurrent('a worker for each pod, and nodes that are lost one after th
   test('without power, not held: it boots again at once, with its data', () => {
     expect(faultOf(run, 3).proof).toContain('run_id changed');
   });
+});
+
+test.concurrent(
+  'an init container that cannot run twice fails the reboot',
+  { tags: 'nightly' },
+  () => expectFailedReboot('--provider', 'embedded'),
+);
+
+test.concurrent('a late master returns after its peers have flagged it', async () => {
+  using workspace = openWorkspace();
+  const args = [
+    'run',
+    '--provider',
+    'embedded',
+    '--topology',
+    'cluster-hardened',
+    '--fault',
+    'late-master',
+  ];
+  expect((await runTool(workspace, [...args, '--hold', 'none'])).exitCode).toBe(64);
+  const { exitCode, stdout } = await runForVerdict(workspace, [...args, '--rate', '60']);
+  expect(exitCode, stdout).toBe(0);
+  const { events } = readReport(workspace.reportDir);
+  const release = events.find(({ kind, stage }) => kind === 'fault' && stage === 'release');
+  const flagging = events.filter(
+    ({ view, atUs }) =>
+      atUs < release.atUs &&
+      !release.targets.some(({ uid }) => uid === view?.uid) &&
+      view?.server?.nodes.some(({ flags }) => flags.includes('master') && flags.includes('fail')),
+  );
+  expect(new Set(flagging.map(({ view }) => view.pod)).size).toBe(5);
 });
 
 test.concurrent('a zone of two workers: the tool paired across zones, so a replica takes over', {

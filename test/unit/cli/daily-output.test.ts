@@ -28,7 +28,7 @@ test('the help opens with the daily commands, and theirs with the common flags',
 
 test('a made-up fault gets those that share a word, and no list', () => {
   expect(() => parseArguments(['run', '--fault', 'master-kill'])).toThrow(
-    /^--fault: [^,]*, got "master-kill"; did you mean master-delete or process-kill\?$/,
+    /^--fault: [^,]*, got "master-kill"; did you mean master-delete or late-master or process-kill\?$/,
   );
 });
 

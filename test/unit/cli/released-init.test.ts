@@ -49,7 +49,7 @@ describe.each(['shop', 'sentinel', 'cluster'])('what init of 2f699c03 wrote for 
     expect(faultsText(plan)).toBe('master-delete');
   });
 
-  test('the nightly has the same rows, claims and faults', async () => {
+  test('the nightly keeps its rows, claims and faults', async () => {
     const evaluated = { plan: '.github/redis-chaos.yaml', seed: '' };
     const { plan, only } = await stepOf('redis-chaos-nightly', 'suite', evaluated);
     const { signal } = new AbortController();
@@ -63,6 +63,9 @@ describe.each(['shop', 'sentinel', 'cluster'])('what init of 2f699c03 wrote for 
     const rows = chooseRows(facts.plan, facts, only)
       .filter(({ obstacle }) => obstacle === null)
       .map(({ id, claimed, plan: { faults } }) => ({ id, claimed, faults }));
-    expect(rows).toEqual(JSON.parse(read('faults.json')).rows);
+    const added = ['late-master', 'all-reboot'];
+    expect(rows.filter(({ id }) => !added.includes(id))).toEqual(
+      JSON.parse(read('faults.json')).rows,
+    );
   });
 });

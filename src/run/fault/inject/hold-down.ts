@@ -23,6 +23,7 @@ import { outlastLivenessProbes } from '../recovery/liveness-probes.ts';
 import { isRestarted } from '../recovery/restarted.ts';
 import { holdAfterPromotion } from './hold-after-promotion.ts';
 import { confirmLanded } from './landing.ts';
+import { returnPeersFirst } from './peers-first.ts';
 import { measureAndRelease, releaseHolds } from './release.ts';
 
 /** Whose recovery a hold waits for. */
@@ -217,6 +218,7 @@ async function holdUntil(
     awaitDuration,
     outlastLivenessProbes: () => outlastLivenessProbes(context, injected, landedUs),
     awaitClientsOfNewMaster: () => holdIfReplaced(context, watched, injected),
+    returnPeersFirst: () => returnPeersFirst(context, injected),
     release: () => measureAndRelease(context, injected),
   });
   await awaitDuration();

@@ -84,7 +84,9 @@ describe('the choice of rows', () => {
     expect(obstacles(rows)).toEqual({});
     expect(rows.filter(({ claimed }) => !claimed).map(({ id }) => id)).toEqual([
       'all-delete',
+      'late-master',
       ...groups,
+      'all-reboot',
     ]);
   });
 
@@ -106,6 +108,15 @@ describe('the choice of rows', () => {
     expect(obstacles(rowsOf({}, { objects: [] }, ['long-outage']))).toEqual({});
   });
 
+  test('an existing set-up gets a late master only by name, and never a reboot', () => {
+    const skipped = (only) =>
+      Object.keys(
+        obstacles(rowsOf({ ...existing, claims: ['all'] }, { provider: 'kubeconfig' }, only)),
+      );
+    expect(skipped()).toEqual(expect.arrayContaining(['late-master', 'all-reboot']));
+    expect(skipped(['late-master', 'all-reboot'])).toEqual(['all-reboot']);
+  });
+
   test('a provider skips what it cannot inject', () => {
     const rows = rowsOf({ provider: 'kubeconfig', allowContext: 'c' }, { provider: 'kubeconfig' });
     expect(rows.filter(({ obstacle }) => obstacle === null).map(({ id }) => id)).toEqual([
@@ -117,6 +128,7 @@ describe('the choice of rows', () => {
         'failover',
         'busy-script',
         'all-delete',
+        'late-master',
         ...groups,
       ],
     ]);
@@ -152,6 +164,7 @@ describe('the choice of rows', () => {
     expect(of(false)).toEqual({
       'process-pause': expect.stringContaining('no replica can take over'),
       failover: expect.stringContaining('no replica can take over'),
+      'late-master': expect.stringContaining('no replica can take over'),
     });
     expect(of(null)).toEqual({});
     expect(obstacles(rowsOf({}, { canFailOver: null }, ['process-pause']))).toEqual({});
