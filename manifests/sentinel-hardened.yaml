@@ -121,7 +121,8 @@ data:
 
     began=$(date +%s)
     waited() { [ $(($(date +%s) - began)) -ge "$1" ]; }
-    has_data() { [ -e /data/appendonlydir ] || [ -s /data/dump.rdb ]; }
+    has_data() { [ ! -e /data/never-synced ] && { [ -e /data/appendonlydir ] || [ -s /data/dump.rdb ]; }; }
+    mark_synced() { [ ! -e /data/never-synced ] || { rm /data/never-synced && sync /data; }; }
     # A server that answers with an error may be one too.
     has_successor() {
       for host in $others; do cli -h "$host" info replication; done | grep -qE '^(role:master|slave_priority:[1-9]|[A-Z]+ )'
@@ -191,7 +192,11 @@ data:
       cli info replication | grep -qE '^(role:master|master_link_status:up)' && [ "$(field localhost flags)" = master ]
     }
     if [ -n "$master" ]; then
-      until in_sync && allow_promotion; do sleep 1; done &
+      # delete-with-claim: Redis creates its files at once, and the next start must not take empty ones for a copy.
+      has_data || { touch /data/never-synced && sync /data; } || exit 1
+      until in_sync && mark_synced && allow_promotion; do sleep 1; done &
+    else
+      mark_synced
     fi
     exec "$1" /conf/redis.conf
   sentinel.sh: |

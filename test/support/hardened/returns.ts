@@ -145,4 +145,35 @@ export function returnTests(providerOf) {
     await redis.healthy();
     expect(await redis.lost()).toEqual([]);
   });
+
+  test('sentinel: a master that returns first without its claim, and restarts, erases no copy', async () => {
+    await using redis = new Installation(providerOf(), 'sentinel');
+    await redis.install();
+    await redis.writing(redis.master, () => redis.moreWrites(10));
+    // Only a pod other than pod 0 starts while no Sentinel answers.
+    const first = await redis.stop([redis.master]);
+    const [master, other] = await eventually(async () => {
+      const rest = redis.pods.slice(1);
+      const roles = await Promise.all(
+        rest.map((pod) => redis.sh(pod, 'redis-cli role | head -n 1')),
+      );
+      expect(roles.toSorted()).toEqual(['master', 'slave']);
+      return roles[0] === 'master' ? rest : rest.toReversed();
+    });
+    await redis.answers(other, '-p 26379 sentinel master mymaster', RegExp(master));
+    const second = await redis.stop([other]);
+    const [release] = await redis.stop([master], { withClaimOf: master });
+    await release();
+    await redis.answers(master, 'ping', /PONG/);
+    await Promise.all([...first, ...second].map((one) => one()));
+    for (const pod of [redis.master, other]) await redis.answers(pod, 'ping', /PONG/);
+    await (await redis.stop([master]))[0]();
+    await eventually(async () =>
+      expect(await redis.log(master)).toMatch(/for an operator|starting;/),
+    );
+    expect(await redis.log(master)).not.toContain('starting;');
+    await redis.operate(commandsOf("The Sentinels' master has lost its claim")[1], { POD: other });
+    await redis.healthy();
+    expect(await redis.lost()).toEqual([]);
+  });
 }
