@@ -230,6 +230,8 @@ export interface FaultTraits extends DoseTraits {
   readonly ends: 'exit' | 'power' | 'never';
   /** Checks that this fault fails by design, even for a set-up that claims to survive its class. */
   readonly byDesign?: readonly CheckId[];
+  /** The first servers to return may lack writes, although no volume is lost. */
+  readonly returnsOlderFiles?: true;
   /** The victim's volume is deleted too. */
   readonly takesClaim?: true;
   /** The fault is a restore drill: no claim excuses its failures, and its pods are confined. */

@@ -27,6 +27,14 @@ export function mostSevere(
   return found.includes('possible') ? { contradiction: 'possible' } : {};
 }
 
+/**
+ * Whether data outlives a joint group is just what the claim `majority` is about. The same holds
+ * for `all` where the newest data is not on the disks that return first.
+ */
+export function leavesLossToClaims(fault: IndexedFault): boolean {
+  return Boolean(fault.traits?.joint || traitsOf(fault).returnsOlderFiles);
+}
+
 export function storageOf(run: RunIndex): Storage {
   const { history } = run;
   const faults = run.faults.filter(({ injectedUs }) => injectedUs !== null);
@@ -64,12 +72,7 @@ export function storageOf(run: RunIndex): Storage {
     (key: string) =>
     ({ name }: Shard) =>
       run.covers(name, key);
-  // Whether data outlives a joint group is just what the claim `majority` is about. The same
-  // holds for `all` where no server could save at its end.
-  const claimedUntilUs = faults.findLast(
-    (fault) =>
-      fault.traits?.joint || (traitsOf(fault).class === 'all' && traitsOf(fault).ends === 'power'),
-  )?.endUs;
+  const claimedUntilUs = faults.findLast(leavesLossToClaims)?.endUs;
   return {
     ofWrite(account, lost) {
       if (claimedUntilUs !== undefined && (history.startUs[lost] ?? 0) < claimedUntilUs)

@@ -10,6 +10,7 @@ export const allReboot: Fault = {
   victimWas: 'rebooted with every other server',
   summary: 'Reboots every node that has a server: the pods restart in place, with their emptyDirs',
   class: 'all',
+  returnsOlderFiles: true,
   aims: 'itself',
   choose: (choice) => everyServer(choice, 'all-reboot'),
   async before(_, { provider, targets, nodeOf, signal }) {

@@ -1,4 +1,5 @@
 import type { FaultTarget, HoldMode } from '../../model/fault.ts';
+import { systemClock } from '../../platform/clock.ts';
 import type { Capability } from '../../provider/provider.ts';
 import type { Hold, Injection } from '../fault.ts';
 
@@ -12,16 +13,12 @@ export const deleteNeeds = (hold: HoldMode): readonly Capability[] =>
  * Deletes all targets. When they are held, the first is deleted alone: a StatefulSet that cannot
  * have two held pods then refuses before more are gone. Either all stay held or none: when one
  * cannot be deleted, the others are released.
+ * @param firstLagMs deletes the first target last, so long after the others
  */
-export async function deletePods({
-  provider,
-  targets,
-  hold,
-  graceSeconds,
-  ownerAway = false,
-  besideOthers,
-  signal,
-}: Injection): Promise<readonly Hold[]> {
+export async function deletePods(
+  { provider, targets, hold, graceSeconds, ownerAway = false, besideOthers, signal }: Injection,
+  firstLagMs?: number,
+): Promise<readonly Hold[]> {
   const deleteOne = async (target: FaultTarget): Promise<Hold | null> => {
     const pod = { name: target.pod, uid: target.uid };
     const options = {
@@ -44,9 +41,16 @@ export async function deletePods({
   const [first, ...others] = targets;
   if (!first) return [];
   const firstAlone = hold === 'auto';
-  const settled = [...(await Promise.allSettled((firstAlone ? [first] : targets).map(deleteOne)))];
-  if (firstAlone && settled[0]?.status === 'fulfilled') {
-    settled.push(...(await Promise.allSettled(others.map(deleteOne))));
+  const earliest = firstLagMs ? others : firstAlone ? [first] : targets;
+  const settled = await Promise.allSettled(earliest.map(deleteOne));
+  if (settled.every(({ status }) => status === 'fulfilled')) {
+    if (firstLagMs)
+      settled.unshift(
+        ...(await Promise.allSettled([
+          systemClock.sleep(firstLagMs, signal).then(() => deleteOne(first)),
+        ])),
+      );
+    else if (firstAlone) settled.push(...(await Promise.allSettled(others.map(deleteOne))));
   }
   const holds = settled.flatMap((result) =>
     result.status === 'fulfilled' ? (result.value ?? []) : [],

@@ -426,6 +426,23 @@ test.concurrent(
   () => expectFailedReboot('--provider', 'embedded'),
 );
 
+test.concurrent.each([
+  ['one-pod', 0],
+  ['all', 1],
+])('a reboot that loses all data, with the claim %s, exits with %d', async (claims, code) => {
+  using workspace = openWorkspace();
+  const manifests = join(
+    import.meta.dirname,
+    '../../../manifests/known-bad/standalone-no-persistence.yaml',
+  );
+  const { exitCode, stdout } = await runForVerdict(workspace, [
+    ...['run', '--provider', 'embedded', '--manifests', manifests, '--rate', '60'],
+    ...['--fault', 'all-reboot', '--failovers', '1', '--claims', claims],
+  ]);
+  expect(exitCode, stdout).toBe(code);
+  expect(readReport(workspace.reportDir).report.operations.lost).toBeGreaterThan(100);
+});
+
 test.concurrent('a late master returns after its peers have flagged it', async () => {
   using workspace = openWorkspace();
   const args = [

@@ -1,3 +1,4 @@
+import { traitsOf } from '../../../fault/catalogue.ts';
 import { writeFenceCost } from '../../../model/server-facts.ts';
 import { shell } from '../../../model/verdict/fix.ts';
 import * as remedies from '../../../remedy/remedies.ts';
@@ -61,6 +62,16 @@ function ofTwoMasters({ unfenced, followsFailover }: CauseContext, fix: Advice):
   if (!followsFailover) return unfenced ? null : despiteFence;
   const summary = `Set min-replicas-to-write, so that a master without replicas stops accepting writes; ${writeFenceCost}`;
   return unfenced ? { ...fix, summary } : waitForReplica;
+}
+
+/** Another pod's files were used, so no setting of the writer's persistence would have helped. */
+function ofOtherFiles({ loss, wiped, persistence }: CauseContext): Advice | null {
+  if (!loss?.successor || wiped || !persistence?.hasClaim) return null;
+  if (loss.successor.server.pod === loss.writer.server.pod) return null;
+  const couldSave = persistence.appendOnly || traitsOf(loss.fault).losses === 'none';
+  const summary =
+    'After a restart of all pods, let the others wait for the last master: a replica must not be promoted before it has synced, as in the shipped sentinel-hardened.yaml';
+  return couldSave ? { summary, at: inWorkload } : null;
 }
 
 const checksOfTwoMasters = [...writeChecks, 'single-master', 'endpoint-follows-master'] as const;
@@ -228,7 +239,7 @@ export const writeLossCauses = [
     explanation:
       'The shard restarted from files that lacked its last writes. Replicas do not prevent that: they restart too, or sync from the restarted master',
     fix: persist,
-    narrow: missingPersistence,
+    narrow: (context) => ofOtherFiles(context) ?? missingPersistence(context),
   },
   {
     id: 'asynchronous-replication',

@@ -12,7 +12,7 @@ import { checkCounter } from '../../counter/model/linearizable.ts';
 import { describe } from '../../history.ts';
 import type { LoadChecker } from '../../load-analysis.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
-import { mostSevere } from '../../structure/storage.ts';
+import { leavesLossToClaims, mostSevere } from '../../structure/storage.ts';
 import { continuityFinding, ledgerGaps, lostSymptom, unreadLedgers } from './continuity.ts';
 
 export const ledgerRules: CounterRules = {
@@ -70,9 +70,9 @@ function anomaliesOf(run: RunIndex, account: KeyAccount, losses: Losses): readon
   if (ledger === null) return [];
   const { history, ledgers } = run;
   const deadBranches = losses.branchesOf(account);
-  // In a joint group a dead branch may go on from other lost writes, which explain its gap.
+  // After such faults a dead branch may go on from other lost writes, which explain its gap.
   const mayChain =
-    run.faults.some(({ traits }) => traits?.joint) &&
+    run.faults.some(leavesLossToClaims) &&
     deadBranches.some((branch) => branch.lost.length < lost.length);
   const legality = checkCounter({
     key,

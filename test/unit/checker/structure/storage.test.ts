@@ -88,9 +88,10 @@ describe('the storage of a key', () => {
     expect(ofKey([told(null, 'uid-0'), told(false, 'uid-3')], fault())).toBe('possible');
     expect(ofKey([told(false, 'uid-0')], fault())).toBe('possible');
   });
-  test('proves nothing after a reboot of all, in which no server could save', () => {
-    expect(ofKey([told(true, 'uid-0')], fault({ name: 'all-reboot' }))).toBeNull();
-    for (const name of ['all-delete', 'late-master', 'node-stop'])
+  test('proves nothing where older files return first', () => {
+    for (const name of ['all-reboot', 'late-master'])
+      expect(ofKey([told(true, 'uid-0')], fault({ name }))).toBeNull();
+    for (const name of ['all-delete', 'node-stop'])
       expect(ofKey([told(true, 'uid-0')], fault({ name }))).toBe('sure');
   });
   test('uses only what this pod reported right before this fault', () => {

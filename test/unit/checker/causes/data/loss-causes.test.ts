@@ -77,3 +77,12 @@ test('only a set-up with Sentinels is told to ask them', () => {
   expect(of(topologyVariant)).toContain('ask the Sentinels');
   expect(of('inCluster')).not.toContain('Sentinel');
 });
+
+test.each([
+  ['9 1 stops, 10 0 stops, 12 1 new dials 0, 20 1 master', true],
+  [scripts.restart, false],
+])('after %s, the advice is to wait for the last master: %s', (roles, is) => {
+  const persistence = { hasClaim: true, appendOnly: true };
+  const { fix } = explained(lostAt(9.5), { roles, topologyVariant, persistence });
+  expect(fix.summary.includes('wait for the last master')).toBe(is);
+});
