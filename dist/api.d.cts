@@ -12,7 +12,7 @@ export type ChangeOptions = {
   /** As `lint --base`: runs nothing. */
   readonly lintOnly?: boolean | undefined;
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "all-delete-with-claims" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
@@ -142,6 +142,9 @@ export type ChangeResult = {
       /** `wrote-to-old-master`: a replaced master acknowledged their writes. `routed-to-non-master`: they reach a server that is not the master. */
       readonly kind: "routed-to-non-master" | "wrote-to-old-master";
       readonly stays: boolean;
+      /** The replaced master, and its last such write in µs since run start. */
+      readonly runId?: null | string | undefined;
+      readonly atUs?: number | undefined;
     } | {
       readonly kind: "backup-failed" | "backup-too-rare" | "backup-unfinished" | "restart-not-survived" | "restore-failed" | "reverted-to-backup";
     } | {
@@ -641,6 +644,7 @@ export type ChangeResult = {
     readonly observed: string;
     readonly headline?: string | undefined;
     readonly evidence: ReadonlyArray<string>;
+    readonly seen?: ReadonlyArray<string> | undefined;
     readonly diagnostics?: ReadonlyArray<{
       readonly kind: "address" | "blocked" | "errors" | "exit" | "sync";
       readonly summary: string;
@@ -656,6 +660,34 @@ export type ChangeResult = {
     readonly doubt?: "ambiguous" | "election" | "stall" | "unobserved" | undefined;
     readonly cause?: undefined | {
       readonly id: string;
+      readonly confidence?: "guess" | "shown" | undefined;
+      readonly toDecide?: string | undefined;
+      readonly alternatives?: ReadonlyArray<{
+        readonly id: string;
+        readonly explanation: string;
+        readonly fix: {
+          readonly summary: string;
+          readonly snippet?: undefined | {
+            readonly language: "go" | "java" | "javascript" | "python" | "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+            readonly text: string;
+          };
+          readonly place?: undefined | {
+            readonly object: string;
+            readonly file?: string | undefined;
+            readonly line?: number | undefined;
+            readonly template?: string | undefined;
+            readonly value?: string | undefined;
+          };
+          readonly remedy?: undefined | {
+            readonly id: string;
+            readonly servers: ReadonlyArray<{
+              readonly workload: string;
+              readonly container: string;
+            }>;
+            readonly otherwise?: string | undefined;
+          };
+        };
+      }> | undefined;
     };
     readonly why?: string | undefined;
     readonly explanation?: string | undefined;
@@ -689,6 +721,7 @@ export type ChangeResult = {
     }> | undefined;
     readonly contradiction?: "possible" | "sure" | undefined;
     readonly dataLoss?: "allowed" | "unexplained" | undefined;
+    readonly failsForLoss?: boolean | undefined;
     readonly neededBudgetMs?: number | undefined;
     readonly unanswered?: boolean | undefined;
     readonly starved?: boolean | undefined;
@@ -755,6 +788,7 @@ export type CheckResult = {
   readonly observed: string;
   readonly headline?: string | undefined;
   readonly evidence: ReadonlyArray<string>;
+  readonly seen?: ReadonlyArray<string> | undefined;
   readonly diagnostics?: ReadonlyArray<{
     readonly kind: "address" | "blocked" | "errors" | "exit" | "sync";
     readonly summary: string;
@@ -770,6 +804,34 @@ export type CheckResult = {
   readonly doubt?: "ambiguous" | "election" | "stall" | "unobserved" | undefined;
   readonly cause?: undefined | {
     readonly id: string;
+    readonly confidence?: "guess" | "shown" | undefined;
+    readonly toDecide?: string | undefined;
+    readonly alternatives?: ReadonlyArray<{
+      readonly id: string;
+      readonly explanation: string;
+      readonly fix: {
+        readonly summary: string;
+        readonly snippet?: undefined | {
+          readonly language: "go" | "java" | "javascript" | "python" | "redis.conf" | "sentinel.conf" | "shell" | "yaml";
+          readonly text: string;
+        };
+        readonly place?: undefined | {
+          readonly object: string;
+          readonly file?: string | undefined;
+          readonly line?: number | undefined;
+          readonly template?: string | undefined;
+          readonly value?: string | undefined;
+        };
+        readonly remedy?: undefined | {
+          readonly id: string;
+          readonly servers: ReadonlyArray<{
+            readonly workload: string;
+            readonly container: string;
+          }>;
+          readonly otherwise?: string | undefined;
+        };
+      };
+    }> | undefined;
   };
   readonly why?: string | undefined;
   readonly explanation?: string | undefined;
@@ -803,6 +865,7 @@ export type CheckResult = {
   }> | undefined;
   readonly contradiction?: "possible" | "sure" | undefined;
   readonly dataLoss?: "allowed" | "unexplained" | undefined;
+  readonly failsForLoss?: boolean | undefined;
   readonly neededBudgetMs?: number | undefined;
   readonly unanswered?: boolean | undefined;
   readonly starved?: boolean | undefined;
@@ -837,6 +900,8 @@ export type CureResult = {
     readonly check: string;
     /** Null when the cause is unknown. */
     readonly cause: null | string;
+    /** Only where the cause is a guess: what would decide. */
+    readonly toDecide?: string | undefined;
     readonly message: string;
     /** `old` fails on both sides. `unchecked` failed in the base, and has not passed since. */
     readonly state: "gone" | "new" | "old" | "unchecked";
@@ -885,7 +950,7 @@ export type EditsOptions = {
   /** The names of the objections that a person accepts. */
   readonly accept?: ReadonlyArray<string> | undefined;
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "all-delete-with-claims" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
@@ -916,7 +981,7 @@ export type EditsOptions = {
   readonly base: string;
 };
 
-export type FaultName = "all-delete" | "all-delete-with-claims" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage";
+export type FaultName = "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage";
 
 export type FixOptions = {
   /** Edits the files, if the patch is verified and needs no migration. */
@@ -926,7 +991,7 @@ export type FixOptions = {
   /** Patches only these: `cure`, and the ids of lint rules, causes and warnings. */
   readonly only?: ReadonlyArray<string> | undefined;
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "all-delete-with-claims" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
@@ -974,6 +1039,8 @@ export type FixResult = {
     readonly isVerified: boolean;
     /** The patch was seen to break something that works without it. */
     readonly isHarmful: boolean;
+    /** Only for a refuted patch: the checks that it was made for, and that fail with it too. */
+    readonly refutedBy?: ReadonlyArray<string> | undefined;
     readonly isWritten: boolean;
     /** Why `--write` changed no file. */
     readonly whyNotWritten?: string | undefined;
@@ -2272,7 +2339,7 @@ export type Report = {
 
 export type RunOptions = {
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "all-delete-with-claims" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
