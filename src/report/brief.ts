@@ -172,7 +172,7 @@ function failureLines(
       ...events,
       ...seen,
       ...evidence
-        .filter((line) => !observed.includes(line))
+        .filter((line) => line !== observed)
         .slice(0, events.length + seen.length > 0 ? 1 : Math.min(3, quotes / 2))
         .map(withoutEscapes),
       ...(why && why !== unknownCause

@@ -41,7 +41,13 @@ test('a first fault is refused where no snapshot can precede it', async () => {
   await expect(recorded({ maySave: false, id: 'f1' })).rejects.toThrow('allow BGSAVE');
 });
 
-const suddenDeaths = ['process-kill', 'container-restart', 'node-stop', 'zone-outage'];
+const suddenDeaths = [
+  'process-kill',
+  'container-restart',
+  'node-stop',
+  'zone-outage',
+  'all-reboot',
+];
 
 test('the rule covers every sudden death, and only with faults.crash', () => {
   const covered = (faults) =>
