@@ -122,7 +122,7 @@ data:
     began=$(date +%s)
     waited() { [ $(($(date +%s) - began)) -ge "$1" ]; }
     has_data() { [ ! -e /data/never-synced ] && { [ -e /data/appendonlydir ] || [ -s /data/dump.rdb ]; }; }
-    mark_synced() { [ ! -e /data/never-synced ] || { rm /data/never-synced && sync /data; }; }
+    mark_synced() { [ ! -e /data/never-synced ] || { rm /data/never-synced && sync /data/; }; }
     # A server that answers with an error may be one too.
     has_successor() {
       for host in $others; do cli -h "$host" info replication; done | grep -qE '^(role:master|slave_priority:[1-9]|[A-Z]+ )'
@@ -193,7 +193,7 @@ data:
     }
     if [ -n "$master" ]; then
       # delete-with-claim: Redis creates its files at once, and the next start must not take empty ones for a copy.
-      has_data || { touch /data/never-synced && sync /data; } || exit 1
+      has_data || { touch /data/never-synced && sync /data/; } || exit 1
       until in_sync && mark_synced && allow_promotion; do sleep 1; done &
     else
       mark_synced
