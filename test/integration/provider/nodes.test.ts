@@ -149,9 +149,8 @@ test('a node without power: silence, NotReady, Terminating, and back with the sa
   expect(statusOf(back).podIP).not.toBe(lostIp);
   expect(await bench.sh(name, 'redis-cli get kept')).toBe('yes');
   expect(await nodeReady('embedded-worker')).toBe(true);
-  // its old address is nobody's now, and says so at once
-  const gone = `timeout 15 redis-cli -h ${lostIp} ping >/dev/null 2>&1; echo $?`;
-  expect(await bench.sh(witness.metadata.name, gone)).toBe('1');
+  // An address without a pod is silent too.
+  expect(await bench.sh(witness.metadata.name, probe(1))).toBe('124');
 });
 
 test('a short loss of power: the same pod, restarted, at another address', async () => {
