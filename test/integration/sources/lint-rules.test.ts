@@ -59,6 +59,7 @@ function pasteCause(port: number): Promise<string> {
       expectation: { ...indexedFault().expectation, shards },
     }),
     wiped: true,
+    isUpgrade: true,
     persistence: { appendOnly: true, hasClaim: true, lostPower: false, lostClaim: false },
   });
   return sh(fix?.snippet?.text.replaceAll('redis-cli', `$& -p ${port}`) ?? 'false');
