@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { runForVerdict } from '../../support/machine/run-for-verdict.ts';
-import { lineCount, readReport, redChecks, runTool } from '../../support/run-tool.ts';
+import { finding, lineCount, readReport, redChecks, runTool } from '../../support/run-tool.ts';
 import { openSample, runGit, tutorialArguments, tutorialBlocks } from '../../support/tutorial.ts';
 
 const page = 'fix-a-failure';
@@ -18,8 +18,10 @@ test("the tutorial's sample fails with the output and the patch that the tutoria
   ]);
   const { exitCode, stdout, stderr } = result;
   expect(exitCode, stderr + stdout).toBe(1);
-  expect(lineCount(result), stderr + stdout).toBeLessThanOrEqual(57);
   const { report, file } = readReport(shop.reportDir);
+  // The number of event lines varies with the run's timing.
+  const { seen } = finding(report, 'ip-rewrite');
+  expect(lineCount(result) - seen.length, stderr + stdout).toBeLessThanOrEqual(57);
   expect(redChecks(report)).toEqual(['ip-rewrite']);
   const [failure = ''] = tutorialBlocks(page, 'text');
   expect(failure).toContain('FAIL');

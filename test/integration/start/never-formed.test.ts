@@ -19,7 +19,9 @@ test('a liveness kill before the cluster is formed is reported by topology-forme
   const output = stderr + stdout;
   expect(redChecks(report), output).toEqual(['topology-formed']);
   const formed = finding(report, 'topology-formed');
-  expect(formed.observed, output).toContain('exit code 0');
+  // The cluster may form between two kills, and then another wait expires.
+  const said = [formed.observed, ...formed.diagnostics.map(({ summary }) => summary)];
+  expect(said.join(), output).toContain('exit code 0');
   expect(formed.cause?.id, output).toBe('container-exits-cleanly');
   expect(exitCode, output).toBe(1);
 });
