@@ -4,6 +4,7 @@
 groups:
   - name: redis-k8s-chaos
     rules:
+      # The wait outlasts a rollout, and the 30 s of a Sentinel's TILT mode.
       # A Redis that is unread or missing for a while has not recovered, so the wait goes on.
       - alert: RedisStateError
         expr: |

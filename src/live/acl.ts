@@ -29,6 +29,8 @@ export function withoutSentinels(clients: string): string {
 
 /** A Sentinel's connection. Its login stays valid when the password changes. */
 export interface Watcher {
+  /** The first characters of the Sentinel's id. */
+  readonly idStart: string;
   readonly user: string;
   readonly ageMs: number;
 }
@@ -39,6 +41,7 @@ export function watchersIn(clients: string): readonly Watcher[] {
     .split('\n')
     .filter((line) => / name=sentinel-\S+-cmd /.test(line))
     .map((line) => ({
+      idStart: / name=sentinel-(\S+)-cmd /.exec(line)?.[1] ?? '',
       user: / user=(\S+)/.exec(line)?.[1] ?? 'default',
       ageMs: Number(/ age=(\d+)/.exec(line)?.[1] ?? 0) * 1000,
     }));
@@ -70,6 +73,11 @@ function mayRun(
       watchers.length > 0 ? watchers.includes(name) : rules.includes('on'),
     )
     .every(([, rules]) => rules.findLast(isAbout)?.[0] === '+');
+}
+
+/** Whether ACL LIST shows that this user may not read settings. */
+export function isDeniedSettings(users: Reply | undefined, user: string): boolean {
+  return mayRun(['config', 'config|get', '@admin', '@slow', '@dangerous'], users, [user]) === false;
 }
 
 /** @param commands the reply to COMMAND INFO for the `promotionCommands` */

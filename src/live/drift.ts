@@ -1,7 +1,10 @@
 /** Where the settings in force differ from those that a restart would give. Pure. */
 
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import { configBytes } from '../model/server-facts.ts';
-import type { Server } from '../source/server/server.ts';
+import { likelyNumber } from '../source/server/likely.ts';
+import { type Server, serversOf } from '../source/server/server.ts';
+import type { DataState, LiveServer } from './reading.ts';
 
 /** The settings that bear on a failover or on the data, with the default where all versions agree. */
 const defaults: Readonly<Record<string, string | null>> = {
@@ -55,4 +58,19 @@ function declaredValue(server: Pick<Server, 'setting'>, name: string): string | 
   const setting = server.setting(name);
   if (setting.state === 'default') return defaults[name] ?? null;
   return setting.state === 'set' && !setting.words.includes(null) ? setting.words.join(' ') : null;
+}
+
+/** INFO shows that `min-replicas-to-write` is in force, but only CONFIG GET tells its number. */
+export function hasUnreadFence({ second, settings }: DataState): boolean {
+  return second.has('min_slaves_good_slaves') && settings['min-replicas-to-write'] === undefined;
+}
+
+export function withDeclaredFence(objects: readonly KubeObject[], live: LiveServer): LiveServer {
+  if (!live.state || !hasUnreadFence(live.state)) return live;
+  const server = serversOf(objects).find(
+    ({ workload, kind, container }) =>
+      workload === live.workload && kind === 'data' && container.name === live.container,
+  );
+  const count = server && likelyNumber(server, 'min-replicas-to-write');
+  return typeof count === 'number' && count > 0 ? { ...live, declaredFence: count } : live;
 }

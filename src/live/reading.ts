@@ -41,6 +41,8 @@ export interface LiveRedis {
   readonly services: readonly LiveService[];
   /** The ready addresses of each Service that should lead to the master alone. */
   readonly masterServices: ReadonlyMap<string, readonly string[]>;
+  /** Why a Service that is meant for these servers or Sentinels reaches none, for each such Service. */
+  readonly brokenServices: readonly string[];
   /** Of all masters together; null when one may be unread. */
   readonly dataBytes: number | null;
   /** The zones of its pods' nodes; empty when unknown. */
@@ -81,6 +83,8 @@ export interface LiveServer extends Asked {
   readonly memoryLimitBytes: number | null;
   /** The name of a Secret with its password that changed after a Sentinel logged in. */
   readonly changedSecret?: string;
+  /** The `min-replicas-to-write` of the manifests, where INFO shows a fence and CONFIG GET was not read. */
+  readonly declaredFence?: number;
 }
 
 /** A Secret that was written again after its creation. */
@@ -103,6 +107,8 @@ export interface Asked {
   readonly state?: DataState;
   /** Of a Sentinel: whether the others may ask for its vote; null when it does not say. */
   readonly givesVote?: boolean | null;
+  /** Of a Sentinel that lists its clients: the start of the id of each Sentinel among them. */
+  readonly linkedIds?: readonly string[];
 }
 
 export interface DataState {
@@ -113,6 +119,10 @@ export interface DataState {
   readonly first: ReadonlyMap<string, string>;
   readonly second: ReadonlyMap<string, string>;
   readonly elapsedMs: number;
+  /** How often each command has run since the server's start, by its name in INFO commandstats. */
+  readonly calls: ReadonlyMap<string, number>;
+  /** The clients that wait in a command which never waits by itself, at the two readings. */
+  readonly heldClients: readonly [number, number];
   /** Whether a Sentinel is among its clients. */
   readonly isWatched: boolean;
   /** When the first of those logged in, if the server has since run a command that can change a password. */

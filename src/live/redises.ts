@@ -19,6 +19,7 @@ import { memoryLimitBytes } from '../source/server/facts.ts';
 import { recognise } from '../topology/catalogue.ts';
 import { isName } from '../topology/host.ts';
 import { advance, answersIn, emptyWorld, isLasting, type WorldState } from '../topology/state.ts';
+import { brokenServicesOf } from './broken-services.ts';
 import type { Asked, LiveClient, LiveRedis, LiveServer, Workload } from './reading.ts';
 import { masterServicesOf, servicesOf } from './services.ts';
 
@@ -127,6 +128,7 @@ export function redisesOf(
     const masters = data.filter(({ view }) => view.server?.replication.role === 'master');
     const isKnown = masters.length > 0 && data.every(({ unread }) => unread === undefined);
     const world = worldOf(servers);
+    const masterServices = masterServicesOf(objects, data, otherServers);
     return {
       namespace,
       workloads,
@@ -144,7 +146,13 @@ export function redisesOf(
         placement: { ...layout, pairedBy: 'set-up' },
       },
       services: servicesOf(objects, data),
-      masterServices: masterServicesOf(objects, data, otherServers),
+      masterServices,
+      brokenServices: brokenServicesOf(
+        objects,
+        servers,
+        [...otherPods, ...otherServers],
+        masterServices,
+      ),
       dataBytes: isKnown
         ? sum(masters.map(({ state }) => state?.profile.memory.dataBytes ?? 0))
         : null,

@@ -15,6 +15,8 @@ export interface AuditEvent {
 /** A kind cluster whose API server logs each request of the ServiceAccounts in namespace `default`. */
 export interface AuditedCluster {
   readonly kubeconfig: string;
+  /** The container of its only node. */
+  readonly node: string;
   requestsOf(account: string): AuditEvent[];
   close(): void;
 }
@@ -59,6 +61,7 @@ export function openAuditedCluster(nodeImage: string, dir: string): AuditedClust
   );
   return {
     kubeconfig,
+    node: `${name}-control-plane`,
     requestsOf: (account) =>
       output('docker', ['exec', `${name}-control-plane`, 'cat', logPath])
         .split('\n')

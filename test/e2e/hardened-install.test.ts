@@ -1,10 +1,8 @@
-import { execFileSync, spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { spawnSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openWorkspace, type Workspace } from '../support/run-tool.ts';
-import { root } from '../support/tool-program.ts';
 import { type AuditedCluster, openAuditedCluster } from './audited-cluster.ts';
+import { installHardened, shellOn } from './install-hardened.ts';
 import { findLab } from './lab.ts';
 
 /** Goal: the commands at the top of each hardened manifest install it without the tool. Method: a shell runs them on kind. */
@@ -14,25 +12,8 @@ const hasKubectl = spawnSync('kubectl', ['help'], { stdio: 'ignore' }).status ==
 let workspace: Workspace;
 let cluster: AuditedCluster;
 
-function sh(script: string): string {
-  const env = { PATH: process.env.PATH, HOME: workspace.dir, KUBECONFIG: cluster.kubeconfig };
-  const options = { cwd: workspace.dir, env, encoding: 'utf8', timeout: 800_000 } as const;
-  return execFileSync('bash', ['-eo', 'pipefail', '-c', script], options).trim();
-}
-
-function install(name: string): void {
-  const text = readFileSync(join(root, 'manifests', `${name}.yaml`), 'utf8');
-  const [header = ''] = text.split(/^[^#]/m);
-  // A node without a registry has only the image that the other tests use.
-  writeFileSync(
-    join(workspace.dir, `${name}.yaml`),
-    text.replaceAll(/image: .*/g, 'image: redis:8.0'),
-  );
-  sh(`kubectl create namespace ${name}
-    kubectl label namespace ${name} pod-security.kubernetes.io/enforce=restricted
-    kubectl config set-context --current --namespace ${name}
-    ${header.match(/(?<=^# {3}).*/gm)?.join('\n')}`);
-}
+const sh = (script: string) => shellOn(cluster, workspace.dir, script);
+const install = (name: string) => installHardened(cluster, workspace.dir, name);
 
 const answerOf = (pod: string, command: string) =>
   expect.poll(() => sh(`kubectl exec ${pod} -c redis -- ${command}`), {

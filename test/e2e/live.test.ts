@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { hash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 import type { LiveResult } from '../../src/lint/result.ts';
+import { leastUser } from '../support/least-user.ts';
 import { manifestsOf } from '../support/paste.ts';
 import { openWorkspace, runTool, type Workspace } from '../support/run-tool.ts';
 import { root } from '../support/tool-program.ts';
@@ -19,7 +19,6 @@ const lab = findLab();
 const hasKubectl = spawnSync('kubectl', ['help'], { stdio: 'ignore' }).status === 0;
 
 const aclPassword = 'Acl-u8Zr41LkT0';
-const manual = readFileSync(join(root, 'docs', 'reference', 'live.md'), 'utf8');
 const monitor = readFileSync(join(root, 'manifests', 'live', 'monitor.yaml'), 'utf8');
 const shipped: { rules: Record<'apiGroups' | 'resources' | 'verbs', string[]>[] } =
   parseAllDocuments(monitor)
@@ -34,9 +33,7 @@ const role = {
     { apiGroups: [''], resources: ['nodes', 'namespaces'], verbs: ['list'] },
   ],
 };
-const [serverAcl = [], sentinelAcl = []] = (manual.match(/^ACL SETUSER .*/gm) ?? []).map((line) =>
-  line.replace('HASH', hash('sha256', aclPassword)).split(' '),
-);
+const [serverAcl = [], sentinelAcl = []] = leastUser(aclPassword);
 
 /** By namespace, and that of the ACL user. */
 const passwords = {
@@ -181,7 +178,12 @@ describe.skipIf(lab.missing !== null || !hasKubectl)('lint --live', { tags: 'nig
     expect(await lint('documented', '--sarif', sarif)).toMatch(/can fail over: +yes/);
     expectNoPassword(readFileSync(sarif, 'utf8'));
     expectOnlyListedRequests('documented');
-    const listed = ['auth', 'config|resetstat', ...serverAcl.map((rule) => rule.slice(1))];
+    const listed = [
+      'auth',
+      'config|resetstat',
+      'config|get',
+      ...serverAcl.map((rule) => rule.slice(1)),
+    ];
     for (const namespace of loneServers) {
       const stats = redisCli(namespace, 'redis-0', 'INFO', 'commandstats');
       const arrived = [...stats.matchAll(/^cmdstat_([^:]+)/gm)].map(([, name = '']) => name);

@@ -3,20 +3,21 @@
  * A "no" must hold whatever the unread servers would say, and a "yes" needs every answer.
  */
 
-import { errorCountsOf } from '../../live/read/read-profile.ts';
+import { hasUnreadFence } from '../../live/drift.ts';
 import type { LiveRedis, LiveServer } from '../../live/reading.ts';
-import { majorityOf, votesNeeded } from '../../model/server-facts.ts';
-import { quantity } from '../../model/text/quantity.ts';
-import type { SentinelMaster } from '../../model/view.ts';
+import { firstFew, quantity } from '../../model/text/quantity.ts';
+import type { ReplicationInfo } from '../../model/view.ts';
 import { promotionCandidates } from '../../redis/promotion-bars.ts';
 import { answersIn, type CheckViolation } from '../../topology/state.ts';
 import { violationText } from '../../topology/violation-text/violation-text.ts';
 import type { Failover } from '../result.ts';
 import type { Neighbours } from '../rule.ts';
 import type { Subject } from '../subject.ts';
-import { unresolvableNames, writeRefusal } from './refusals.ts';
+import { isOwnHost, unresolvableNames, wrongAddress } from './addresses.ts';
+import { newErrors, writeDoubt, writeRefusal } from './refusals.ts';
 import { type LiveShard, outagesIn, shardsIn } from './shards.ts';
 import {
+  addressOf,
   areMostRead,
   foreignSentinels,
   gapIn,
@@ -24,18 +25,15 @@ import {
   isRead,
   isUp,
   layoutName,
-  outsideSentinels,
+  no,
   sentinelEntries,
-  serverLabel,
   serversOf,
   splitBrains,
   topologyIn,
+  unread,
   violationsIn,
-  whyDown,
 } from './state.ts';
-
-const no = (reason: string): Failover => ({ answer: 'no', reason });
-const unread = (reason: string): Failover => ({ answer: 'unread', reason });
+import { masterVotes, sentinelVotes } from './votes.ts';
 
 export function failoverOf(redis: LiveRedis, { declared, all }: Neighbours): Failover {
   const broken = [
@@ -61,6 +59,7 @@ export function failoverOf(redis: LiveRedis, { declared, all }: Neighbours): Fai
     ...obstacles.flat().map(({ reason }) => reason),
     ...(doubt ? [`its state is not settled: ${violationText(doubt.violation)}`] : []),
     ...unresolvableNames(redis).slice(0, 1),
+    ...shards.flatMap(({ master }) => (master && writeDoubt(master)) ?? []),
     ...(shards.length === 0 ? ['no server is known as its master'] : []),
   ];
   return doubts.length > 0 ? unread(doubts.join('; ')) : { answer: 'yes', reason: null };
@@ -82,8 +81,9 @@ function withoutElections(
   return { answer: 'not-judged', reason };
 }
 
-/** Servers that disagree about the roles may elect anybody or nobody. */
+/** Servers that disagree about the roles may elect anybody or nobody. The votes account for a TILT. */
 function isUnsettled({ code, violation }: CheckViolation): boolean {
+  if (violation.kind === 'tilt') return false;
   return (
     ['master-count', 'sentinel-agreement', 'role-agreement', 'slot-coverage'].includes(code) ||
     violation.kind === 'replica-count'
@@ -104,7 +104,7 @@ function replicaObstacle(
   const online = master?.view.server?.replication.connectedReplicas.filter(
     ({ state }) => state === 'online',
   );
-  if (online?.length === 0) return no(`${name} has no replica in sync`);
+  if (online?.length === 0) return no(`${name} has no replica in sync${syncHint(master)}`);
   const isListTrusted =
     isCluster ||
     areMostRead(serversOf(redis, 'sentinel')) ||
@@ -124,15 +124,23 @@ function replicaObstacle(
     const setting = isCluster ? 'cluster-replica-no-failover yes' : 'replica-priority 0';
     return no(`every replica in sync with ${name} has ${setting}`);
   }
-  if (isNoneListed) return no(`no replica of ${name} is listed as up${loginHint(inSync)}`);
-  const refusals = free.flatMap((one) => whyUseless(one, maxInSync, isCluster) ?? []);
+  if (isNoneListed) {
+    const hint = loginHint(inSync) || addressHint(redis, online ?? []);
+    return no(`no replica of ${name} is listed as up${hint}`);
+  }
+  const refusals = free.flatMap((one) => whyUseless(redis, one, maxInSync) ?? []);
   if (refusals[0] && areAllRead && refusals.length === free.length) return no(refusals[0]);
   if (!master || !online) return unread(`${name} was not read`);
   if (isSuspected(redis, master))
     return unread(`others take ${name} for down${loginHint([master])}`);
   if (ready.length === 0) return unread(`no replica of ${name} is known to all as up`);
   // The Sentinels may choose any ready replica, so each one must accept its promotion.
-  const [doubt] = [...refusals, ...(isCluster ? [] : ready.flatMap((one) => mayRefuse(one) ?? []))];
+  const [doubt] = [
+    ...refusals,
+    ...ready.flatMap(
+      (one) => fenceDoubt(one, maxInSync) ?? (isCluster ? null : mayRefuse(one)) ?? [],
+    ),
+  ];
   return doubt === undefined ? null : unread(doubt);
 }
 
@@ -145,29 +153,52 @@ function isSuspected(redis: LiveRedis, { view: { uid } }: LiveServer): boolean {
 
 /** A Sentinel does not tell its password, but a server counts the pings that it refuses. */
 function loginHint(servers: readonly LiveServer[]): string {
-  const refused = (info: ReadonlyMap<string, string>) => errorCountsOf(info).NOAUTH ?? 0;
   const one = servers.find(
-    ({ state, view }) =>
-      state && !view.server?.clusterEnabled && refused(state.second) > refused(state.first),
+    ({ state, view }) => state && !view.server?.clusterEnabled && newErrors(state, 'NOAUTH') > 0,
   );
   return one
     ? `, and ${one.pod.name} keeps answering NOAUTH, so check the Sentinels' auth-pass`
     : '';
 }
 
+function addressHint(redis: LiveRedis, online: ReplicationInfo['connectedReplicas']): string {
+  const foreign = online.filter(
+    ({ ip }) => !redis.servers.some((one) => isOwnHost(redis, one, ip)),
+  );
+  return foreign.length > 0
+    ? `, and its replicas announce ${firstFew(foreign.map(addressOf), 3)} in place of their pods' addresses`
+    : '';
+}
+
+/** A replica that is dropped at the buffer limit starts its full sync again, without end. */
+function syncHint(master: LiveServer | undefined): string {
+  const count = (field: string) => Number(master?.state?.second.get(field) ?? 0);
+  const drops = count('client_output_buffer_limit_disconnections');
+  return drops > 0 && count('sync_full') > count('connected_slaves')
+    ? `, after ${quantity(count('sync_full'), 'full sync')} and ${quantity(drops, 'disconnection')} at client-output-buffer-limit`
+    : '';
+}
+
 /** Why the choice of this replica would give no master that takes writes. */
-function whyUseless(replica: LiveServer, maxInSync: number, isCluster: boolean): string | null {
+function whyUseless(redis: LiveRedis, replica: LiveServer, maxInSync: number): string | null {
   const { pod, state } = replica;
-  const refusal = writeRefusal(replica);
-  if (refusal) return `once promoted, ${pod.name} would refuse writes, because ${refusal}`;
-  const { 'min-replicas-to-write': count = 0, 'min-replicas-max-lag': lagS } =
-    state?.settings ?? {};
-  if (lagS !== '0' && Number(count) >= maxInSync) {
-    return `once promoted, ${pod.name} would refuse writes, because min-replicas-to-write is ${count} and it would have ${quantity(maxInSync - 1, 'replica')}`;
+  if (!state) return null;
+  const refusal = wrongAddress(redis, replica) ?? writeRefusal(replica);
+  if (refusal) return `once promoted, ${pod.name} would take no writes, because ${refusal}`;
+  const { 'min-replicas-to-write': told = 0, 'min-replicas-max-lag': lagS } = state.settings;
+  const isUnread = hasUnreadFence(state);
+  if (lagS !== '0' && (isUnread ? 1 : Number(told)) >= maxInSync) {
+    return `once promoted, ${pod.name} would refuse writes, because min-replicas-to-write is ${isUnread ? 'set' : told} and it would have ${quantity(maxInSync - 1, 'replica')}`;
   }
-  return !isCluster && state?.deniesCommands.length
+  return layoutName(redis) !== 'cluster' && state.deniesCommands.length > 0
     ? `${pod.name} denies ${state.deniesCommands.join(', ').toUpperCase()}, which a Sentinel sends to promote it`
     : null;
+}
+
+function fenceDoubt({ pod, state, declaredFence }: LiveServer, maxInSync: number): string | null {
+  if (!state || !hasUnreadFence(state) || Number(declaredFence) < maxInSync) return null;
+  const declared = declaredFence ? `is declared as ${declaredFence}` : 'is in no manifest';
+  return `once promoted, ${pod.name} would have ${quantity(maxInSync - 1, 'replica')}, and its min-replicas-to-write ${declared} and was not read; CONFIG GET decides`;
 }
 
 function isBarred({ view: { server } }: LiveServer): boolean {
@@ -187,76 +218,4 @@ function mayRefuse({ pod, state, changedSecret }: LiveServer): string | null {
   return lacksCommands.length === 0
     ? null
     : `${pod.name} has renamed or denies ${lacksCommands.join(', ').toUpperCase()}, which a Sentinel sends to promote it`;
-}
-
-/** A replica needs the votes of most masters that have slots, the lost one included. */
-function masterVotes({ world }: LiveRedis, { key, name, master }: LiveShard): Failover | null {
-  const witnesses = master?.view.server ? [master.view.server] : answersIn(world).servers;
-  const [best] = witnesses
-    .map(({ nodes }) => nodes.filter(({ slots }) => slots.some((field) => !field.startsWith('['))))
-    .map((all) => ({
-      all: all.length,
-      voters: all.filter((one) => one.id !== key && isUp(one)).length,
-    }))
-    .sort((a, b) => b.voters - a.voters);
-  return !best || best.voters >= majorityOf(best.all)
-    ? null
-    : no(`without ${name}, ${best.voters} of ${best.all} masters could vote, which is no majority`);
-}
-
-/** Enough Sentinels for an election must outlive the master's pod, and one must reach that many. */
-function sentinelVotes(redis: LiveRedis, { key, name, master }: LiveShard): Failover | null {
-  const found = serversOf(redis, 'sentinel');
-  const watchers = found.flatMap((server) => {
-    const own = server.view.sentinel?.masters.find((one) => one.name === key);
-    if (own) {
-      const needs = votesNeeded(own.sentinels.length + 1, own.quorum);
-      return { server, needs, reaches: 1 + reachedPeers(own) };
-    }
-    // Each Sentinel has its own quorum and list, so an unread one is taken at its best.
-    const mayWatch = !isRead(server) && whyDown(redis, server) === null;
-    return mayWatch ? { server, needs: majorityOf(found.length), reaches: Infinity } : [];
-  });
-  const hasOutsideSentinels =
-    outsideSentinels(redis).length > 0 || (watchers.length === 0 && master?.state?.isWatched);
-  if (hasOutsideSentinels) return unread(`Sentinels outside its pods watch ${name}`);
-  if (watchers.length === 0) return no(`no Sentinel that runs watches ${name}`);
-  const left = watchers.filter(({ server }) => server.pod.uid !== master?.pod.uid);
-  const needs = Math.min(...(left.length > 0 ? left : watchers).map((one) => one.needs));
-  if (left.length < needs) {
-    return no(
-      `an election needs the votes of ${needs} Sentinels, and without ${name} ${left.length} would be left`,
-    );
-  }
-  if (left.every((one) => one.reaches < one.needs)) {
-    return no(`no Sentinel of ${name} reaches enough others for ${needs} votes`);
-  }
-  const denying = left.filter(({ server }) => server.givesVote === false);
-  const mute =
-    denying[0] ??
-    watchers.find(({ server: { givesVote } }) => givesVote === false || givesVote === null);
-  if (mute && needs > 1) {
-    const what =
-      mute.server.givesVote === null
-        ? 'refused ACL LIST or has a restricted user, so it may deny'
-        : 'denies';
-    // A candidate's vote for itself takes no command.
-    const answer = left.length - denying.length + 1 < needs ? no : unread;
-    return answer(
-      `${serverLabel(mute.server)} ${what} the command with which the others ask for its vote`,
-    );
-  }
-  const lost = watchers.length - left.length;
-  return left.some((one) => Math.min(left.length, one.reaches - lost) >= one.needs)
-    ? null
-    : unread(`the Sentinels of ${name} do not all reach each other`);
-}
-
-/** A data server answers the pings for a Sentinel that announces its address, but gives no vote. */
-function reachedPeers(own: SentinelMaster): number {
-  const servers = [own, ...own.replicas];
-  return own.sentinels.filter(
-    ({ flags, ip, port }) =>
-      !flags.includes('s_down') && !servers.some((one) => one.ip === ip && one.port === port),
-  ).length;
 }

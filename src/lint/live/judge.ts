@@ -5,11 +5,12 @@ import { objectName } from '../../kube/manifest-source.ts';
 import { isRolling, operatorOwner } from '../../kube/owned-workloads.ts';
 import { podSpecOf } from '../../kube/resolved/objects.ts';
 import type { LiveRequest } from '../../live/read/read-cluster.ts';
-import type { LiveCluster, LiveNamespace, LiveRedis } from '../../live/reading.ts';
+import type { DataState, LiveCluster, LiveNamespace, LiveRedis } from '../../live/reading.ts';
 import { sum } from '../../model/collections.ts';
 import { describeError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isSettingRule, type ReportedSettings, sentinelReport } from '../../model/setting-rules.ts';
+import { firstFew } from '../../model/text/quantity.ts';
 import { shellWord } from '../../model/text/shell-word.ts';
 import { type Redact, redactor } from '../../redact/redact.ts';
 import { secretsOf } from '../../redact/secrets.ts';
@@ -25,6 +26,7 @@ import {
 import type { Neighbours } from '../rule.ts';
 import { type Subject, subjectsOf } from '../subject.ts';
 import { lintWithFixes } from '../with-fixes.ts';
+import { unjudgedAddresses } from './addresses.ts';
 import { failoverOf } from './failover.ts';
 import { liveRules, unreadRule } from './rules.ts';
 import { layoutName, serverLabel } from './state.ts';
@@ -143,20 +145,40 @@ async function judgeNamespace(
       ...ofState.flatMap(({ finding, isIgnored }) => (isIgnored === ignored ? finding : [])),
       ...others,
     ].map((finding) => ({ ...finding, namespace }));
-  const unlisted = read.redises
-    .flatMap(({ servers }) => servers)
-    .flatMap((server) =>
-      typeof server.connections === 'string'
-        ? `the clients of ${serverLabel(server)} are not listed: ${server.connections}`
-        : [],
-    );
   return {
     redises: rows.map(({ row }) => row),
     servers: linted.servers.map((server) => ({ ...server, namespace })),
     findings: all(false, linted.findings),
     suppressed: all(true, linted.suppressed),
-    notes: [...(linted.notes ?? []), ...unlisted].map((note) => `${namespace}: ${note}`),
+    notes: [...(linted.notes ?? []), ...read.redises.flatMap(unreadParts)].map(
+      (note) => `${namespace}: ${note}`,
+    ),
   };
+}
+
+/** What the answer and the findings do not cover. */
+function unreadParts(redis: LiveRedis): readonly string[] {
+  const { servers } = redis;
+  const untold = servers.filter(({ state }) => state && !hasToldSettings(state));
+  const names = firstFew(untold.map(serverLabel), 3);
+  const fence = untold.some(({ declaredFence }) => declaredFence)
+    ? ', and min-replicas-to-write is taken from the manifests'
+    : '';
+  const addresses = firstFew(unjudgedAddresses(redis), 3);
+  return [
+    ...servers.flatMap((server) =>
+      typeof server.connections === 'string'
+        ? `the clients of ${serverLabel(server)} are not listed: ${server.connections}`
+        : [],
+    ),
+    names && `without CONFIG GET, masterauth and most settings of ${names} were not read${fence}`,
+    addresses && `clients are sent to ${addresses} outside the pods, which only a client can try`,
+  ].filter(Boolean);
+}
+
+/** INFO tells a few settings, but not this one. */
+function hasToldSettings({ settings }: DataState): boolean {
+  return settings.dir !== undefined;
 }
 
 /** Lint's rules on the objects, and its rules about settings on those in force. */
@@ -192,9 +214,14 @@ async function lintDeclared(
         : one,
     );
   const servers = result.servers.map((server) => {
-    const isTold = reports.some(
-      (one) => server.workload.endsWith(` ${one.workload}`) && one.container === server.container,
-    );
+    const isTold = read.redises
+      .flatMap((redis) => redis.servers)
+      .some(
+        ({ workload, container, state, view }) =>
+          objectName(workload) === server.workload &&
+          container === server.container &&
+          (state ? hasToldSettings(state) : view.sentinel?.masters.length),
+      );
     return { ...server, settingsHidden: server.settingsHidden && !isTold };
   });
   return { ...result, servers, findings, declared: subjectsOf(objects) };

@@ -1,34 +1,80 @@
-/** Why clients get no write through, although the servers answer a port-forward. Pure. */
+/** What a server would answer to a client's write, although it answers a port-forward. Pure. */
 
-import type { LiveRedis, LiveServer } from '../../live/reading.ts';
-import { answersIn } from '../../topology/state.ts';
-import { sentinelEntries } from './state.ts';
+import { hasUnreadFence } from '../../live/drift.ts';
+import { errorCountsOf } from '../../live/read/read-profile.ts';
+import type { DataState, LiveRedis, LiveServer } from '../../live/reading.ts';
+
+type Info = DataState['first'];
+
+function growthOf({ first, second }: DataState, field: string): number {
+  return Number(second.get(field) ?? 0) - Number(first.get(field) ?? 0);
+}
+
+/** How often the server gave this error between the two readings. */
+export function newErrors({ first, second }: DataState, name: string): number {
+  return (errorCountsOf(second)[name] ?? 0) - (errorCountsOf(first)[name] ?? 0);
+}
+
+function tookWrites(state: DataState): boolean {
+  return growthOf(state, 'rdb_changes_since_last_save') > 0;
+}
 
 /** Why the server refuses writes as a master, or would after its promotion. */
 export function writeRefusal({ state }: LiveServer): string | null {
   if (!state) return null;
-  const { first, second, settings } = state;
-  const lasts = (holds: (info: typeof first) => boolean) => holds(first) && holds(second);
+  const { first, second, settings, heldClients } = state;
+  const lasts = (holds: (info: Info) => boolean) => holds(first) && holds(second);
   const stopsOnSave = settings['stop-writes-on-bgsave-error'] === 'yes' && Boolean(settings.save);
   const hasDiskError = lasts(
     (info) =>
       (stopsOnSave && info.get('rdb_last_bgsave_status') === 'err') ||
       (info.get('aof_enabled') === '1' && info.get('aof_last_write_status') === 'err'),
   );
-  if (hasDiskError) return 'it cannot write to its disk (MISCONF)';
+  // The reader's own PING gets this error too, so no client needs to write.
+  if (hasDiskError || newErrors(state, 'MISCONF') > 0)
+    return 'it cannot write to its disk (MISCONF)';
   const isFull = lasts(
     (info) =>
       info.get('maxmemory_policy') === 'noeviction' &&
       Number(info.get('used_memory')) - Number(info.get('mem_not_counted_for_evict')) >
         (Number(settings.maxmemory) || Infinity),
   );
-  if (isFull) return 'it is over maxmemory (OOM)';
+  const cannotEvict =
+    lasts((info) => Number(info.get('current_eviction_exceeded_time')) > 0) &&
+    growthOf(state, 'evicted_keys') === 0;
+  if (isFull || cannotEvict || newErrors(state, 'OOM') > 0) return 'it is over maxmemory (OOM)';
   const isFenced = lasts(
     (info) =>
       info.get('role') === 'master' &&
-      Number(info.get('min_slaves_good_slaves')) < Number(settings['min-replicas-to-write']),
+      Number(info.get('min_slaves_good_slaves')) < Number(settings['min-replicas-to-write'] ?? 1),
   );
-  return isFenced ? 'it has fewer replicas than min-replicas-to-write (NOREPLICAS)' : null;
+  if (isFenced || newErrors(state, 'NOREPLICAS') > 0)
+    return 'it has fewer replicas than min-replicas-to-write (NOREPLICAS)';
+  // Only Valkey reports a pause. Redis shows it through the clients that wait.
+  const isPaused =
+    lasts((info) => (info.get('paused_actions') ?? 'none') !== 'none') ||
+    (!heldClients.includes(0) && !tookWrites(state));
+  return isPaused ? 'its writes are paused (CLIENT PAUSE)' : null;
+}
+
+/** What leaves open whether a master would take a write, when no client's write has shown that. */
+export function writeDoubt({ pod, state, declaredFence }: LiveServer): string | null {
+  if (!state || tookWrites(state)) return null;
+  const { second, calls, heldClients, isWatched } = state;
+  const idle = `${pod.name} took no write during the reading`;
+  // Sentinels publish every 2 s, so a pause would hold their connections.
+  const mayBePaused =
+    !isWatched &&
+    !second.has('paused_actions') &&
+    (calls.get('client|pause') ?? 0) > (calls.get('client|unpause') ?? 0);
+  if (mayBePaused || heldClients[1] > 0)
+    return `${idle}, and does not tell whether a CLIENT PAUSE still lasts; a write decides`;
+  const isAsDeclared = !calls.has('config|set') && !calls.has('config|resetstat');
+  const isFenceMet =
+    isAsDeclared && Number(declaredFence) <= Number(second.get('min_slaves_good_slaves'));
+  return hasUnreadFence(state) && !isFenceMet
+    ? `${idle}, and its min-replicas-to-write was not read; a write or CONFIG GET decides`
+    : null;
 }
 
 const loopback = /^-?(127\.[\d.]+|::1|localhost)$/;
@@ -50,25 +96,4 @@ export function loopbackOnly(
   const isLifted = bind !== '' && /^[1-6]\./.test(view.server?.version ?? '');
   const isProtected = mode === 'yes' && !isLifted && state.accepts.get('default') === 'any';
   return isProtected ? `${refuses}, with protected-mode and no password` : null;
-}
-
-/** Kubernetes has the name POD.SERVICE only while that Service selects the pod. */
-export function unresolvableNames(redis: LiveRedis): readonly string[] {
-  const announced = [
-    ...sentinelEntries(redis).flatMap((one) => [one, ...one.replicas]),
-    ...answersIn(redis.world).servers.flatMap(({ slots }) => slots.flatMap(({ nodes }) => nodes)),
-  ];
-  return announced.flatMap(({ ip: host }) => {
-    const [pod = '', service, namespace = redis.namespace, zone = 'svc'] = host.split('.');
-    const isOwn =
-      namespace === redis.namespace &&
-      zone === 'svc' &&
-      redis.servers.some((one) => one.pod.name === pod);
-    const isSelected = redis.services.some(
-      ({ name, pods }) => name === service && pods.includes(pod),
-    );
-    return service && isOwn && !isSelected
-      ? `clients are sent to ${host}, but no Service ${service} selects ${pod}`
-      : [];
-  });
 }

@@ -2,14 +2,14 @@
 
 import { differences } from '../../checker/profile/replica-differences.ts';
 import { driftOf } from '../../live/drift.ts';
-import { errorCountsOf } from '../../live/read/read-profile.ts';
 import type { DataState, LiveClient, LiveRedis, LiveServer } from '../../live/reading.ts';
 import { formatBytes } from '../../model/size.ts';
 import { firstFew } from '../../model/text/quantity.ts';
 import { persistenceFailures } from '../../redis/persistence-failures.ts';
 import { concentrations } from '../../topology/concentration.ts';
 import type { LiveRule } from '../rule.ts';
-import { unresolvableNames } from './refusals.ts';
+import { unresolvableNames } from './addresses.ts';
+import { newErrors } from './refusals.ts';
 import { outagesIn } from './shards.ts';
 import {
   byReason,
@@ -53,16 +53,15 @@ export function clientText({ workload }: Pick<LiveClient, 'workload'>): string {
 }
 
 function refusedWrites(redis: LiveRedis): readonly string[] {
-  return answeredServers(redis).flatMap(({ pod, state: { first, second, elapsedMs } }) => {
-    const [before, after] = [errorCountsOf(first), errorCountsOf(second)];
+  return answeredServers(redis).flatMap(({ pod, state }) => {
     const grown = refusals.flatMap((name) => {
-      const count = (after[name] ?? 0) - (before[name] ?? 0);
+      const count = newErrors(state, name);
       return count > 0 ? `${count} with ${name}` : [];
     });
     if (grown.length === 0) return [];
     const clients = redis.clients.filter(({ connectedTo }) => connectedTo.includes(pod.name));
     const who = clients.length > 0 ? ` (its clients: ${firstFew(clients.map(clientText), 5)})` : '';
-    return `${pod.name} refused writes within ${Math.round(elapsedMs / 1000)} s, ${grown.join(' and ')}${who}`;
+    return `${pod.name} refused writes within ${Math.round(state.elapsedMs / 1000)} s, ${grown.join(' and ')}${who}`;
   });
 }
 
@@ -154,6 +153,17 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
     },
     check: unresolvableNames,
   },
+  {
+    id: 'service-reaches-no-server',
+    severity: 'error',
+    description:
+      'with --live, a Service for the servers or Sentinels selects no pod, no ready pod, or a closed port',
+    fix: {
+      summary:
+        "Correct the Service's selector or targetPort, or the pods' readiness; delete a Service that nobody uses",
+    },
+    check: ({ brokenServices }) => brokenServices,
+  },
   ...violationRules,
   {
     id: 'last-save-failed',
@@ -174,8 +184,9 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
     check: (redis) =>
       answeredServers(redis).flatMap(({ pod, memoryLimitBytes, state: { second, settings } }) => {
         const bytes = Number(second.get('used_memory'));
-        const forks =
-          redis.servers.length > 1 || settings.appendonly !== 'no' || settings.save !== '';
+        const saves =
+          settings.save === undefined ? second.get('total_forks') !== '0' : settings.save !== '';
+        const forks = redis.servers.length > 1 || settings.appendonly !== 'no' || saves;
         const share = maxShareOfLimit[forks ? 'forks' : 'otherwise'];
         return memoryLimitBytes !== null && bytes > share * memoryLimitBytes
           ? `${pod.name} uses ${formatBytes(bytes)} of its memory limit of ${formatBytes(memoryLimitBytes)}`

@@ -1,8 +1,10 @@
 /** The shards of a Redis according to whoever answered, and which of them are down. Pure. */
 
 import type { LiveRedis, LiveServer } from '../../live/reading.ts';
+import { ownLine } from '../../topology/cluster/owner.ts';
 import { answersIn } from '../../topology/state.ts';
 import type { ReportedShard } from '../../topology/topology.ts';
+import { wrongAddress } from './addresses.ts';
 import { loopbackOnly, writeRefusal } from './refusals.ts';
 import {
   areMostRead,
@@ -50,10 +52,10 @@ export function outagesIn(redis: LiveRedis): readonly string[] {
     return ['no server is a master that takes writes', ...byReason(data, whyAway)];
   }
   const layout = layoutName(redis);
-  const refusing = byReason(
-    data.filter(isMaster),
-    (one) => loopbackOnly(redis, one) ?? writeRefusal(one),
-  );
+  const masters = data.filter(isMaster);
+  const unreachable = byReason(masters.filter(hasSlots), (one) => wrongAddress(redis, one));
+  if (unreachable.length > 0) return ['clients cannot reach a master', ...unreachable];
+  const refusing = byReason(masters, (one) => loopbackOnly(redis, one) ?? writeRefusal(one));
   if (refusing.length > 0) return ['a master refuses writes', ...refusing];
   if (layout !== 'cluster' && layout !== 'sentinel') return [];
   const lost = shardsIn(redis).flatMap(({ role, name, master, hasFailed }) => {
@@ -67,7 +69,13 @@ export function outagesIn(redis: LiveRedis): readonly string[] {
     violation.kind === 'slots-unknown' ? violation.slots : [],
   );
   if (unserved.length === servers.length) return [`no master serves the slots ${unserved[0]}`];
-  return servers.some(({ clusterState }) => clusterState === 'ok')
-    ? []
-    : ['every server that answered reports cluster_state fail'];
+  if (!servers.some(({ clusterState }) => clusterState === 'ok'))
+    return ['every server that answered reports cluster_state fail'];
+  return byReason(masters.filter(hasSlots), ({ view }) =>
+    view.server?.clusterState === 'ok' ? null : 'it reports cluster_state fail (CLUSTERDOWN)',
+  );
+}
+
+function hasSlots({ view: { server } }: LiveServer): boolean {
+  return Boolean(server && ownLine(server)?.slots.length);
 }

@@ -8,11 +8,16 @@ import { authorityOf } from '../../redis/address.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { answersIn, type CheckViolation } from '../../topology/state.ts';
 import type { Topology } from '../../topology/topology.ts';
-import type { LiveRow } from '../result.ts';
+import type { Failover, LiveRow } from '../result.ts';
 
 type Peer = SentinelMaster['sentinels'][number];
 
-const addressOf = ({ ip, port }: Peer): string => authorityOf({ host: ip, port });
+export const no = (reason: string): Failover => ({ answer: 'no', reason });
+export const unread = (reason: string): Failover => ({ answer: 'unread', reason });
+
+export function addressOf({ ip, port }: Pick<Peer, 'ip' | 'port'>): string {
+  return authorityOf({ host: ip, port });
+}
 
 export function layoutName({ servers }: LiveRedis): LiveRow['topology'] {
   if (servers.some(({ view }) => view.server?.clusterEnabled)) return 'cluster';

@@ -18,6 +18,7 @@ import {
   acceptedPasswords,
   deniedCommands,
   givesVote,
+  isDeniedSettings,
   lackedCommands,
   promotionCommands,
   type Watcher,
@@ -26,6 +27,7 @@ import {
 } from '../acl.ts';
 import { comparedSettings } from '../drift.ts';
 import type { Asked } from '../reading.ts';
+import { countHeldClients } from './held-clients.ts';
 import { readProfile } from './read-profile.ts';
 import { openSession, type Session } from './session.ts';
 
@@ -34,7 +36,7 @@ export interface AskOptions {
   readonly timeoutMs: number;
   /** Between the two readings of the counters. */
   readonly pauseMs: number;
-  /** Runs the first reading when its turn has come. The second is a single INFO. */
+  /** Runs the first reading when its turn has come. The second is short. */
   inTurn<T>(read: () => Promise<T>): Promise<T>;
   readonly signal: AbortSignal;
   /** Why the way to the server failed, if it did. */
@@ -66,14 +68,19 @@ export async function askServer(
     const { session, state, atUs, ...asked } = await inTurn(async () => {
       const deadline = setTimeout(() => end.abort(), timeoutsPerServer * timeoutMs);
       return connectAndLogIn(address, identity.uid, access, timeoutMs, until)
-        .then(async (session) => ({ session, ...(await firstReading(session, identity)) }))
+        .then(async ({ session, user }) => ({
+          session,
+          ...(await firstReading(session, identity, user)),
+        }))
         .finally(() => clearTimeout(deadline));
     });
     if (!state) return asked;
     await systemClock.sleep(pauseMs, signal);
     const second = await infoOf(session);
     const elapsedMs = (systemClock.nowUs() - atUs) / 1000;
-    return { ...asked, state: { ...state, second, elapsedMs } };
+    const { held, ...rest } = state;
+    const heldClients = [held, await countHeldClients(session, second)] as const;
+    return { ...asked, state: { ...rest, second, elapsedMs, heldClients } };
   } catch (error) {
     signal.throwIfAborted();
     const silence = end.signal.aborted ? 'in time' : `(${classify(error, true).errorClass})`;
@@ -107,13 +114,12 @@ async function connectAndLogIn(
   { transports, logins }: Access,
   timeoutMs: number,
   signal: AbortSignal,
-): Promise<Session> {
+): Promise<{ readonly session: Session; readonly user: string }> {
   const failures: unknown[] = [];
   for (const tls of transports) {
     try {
       const session = await openSession(address, tls, timeoutMs, signal);
-      await logIn(session, uid, logins);
-      return session;
+      return { session, user: (await logIn(session, uid, logins))?.user ?? 'default' };
     } catch (error) {
       if (serversWord(error)) throw error;
       failures.push(error);
@@ -123,7 +129,11 @@ async function connectAndLogIn(
 }
 
 /** If every login is refused, the first command shows whether the server needs one. */
-async function logIn(session: Session, uid: string, logins: readonly Login[]): Promise<void> {
+async function logIn(
+  session: Session,
+  uid: string,
+  logins: readonly Login[],
+): Promise<Login | null> {
   const digest = ({ user, password }: Login) => sha256(JSON.stringify([salt, user, password]));
   const rank = (one: Login) => Number(digest(one) === workingLogins.get(uid));
   for (const { user, password } of logins.toSorted((a, b) => rank(b) - rank(a))) {
@@ -133,10 +143,11 @@ async function logIn(session: Session, uid: string, logins: readonly Login[]): P
     workingLogins.delete(uid);
     const [oldest = uid] = workingLogins.set(uid, digest({ user, password })).keys();
     if (workingLogins.size > maxWorkingLogins) workingLogins.delete(oldest);
-    return;
+    return { user, password };
   }
   const [reply] = await session.pipeline([['PING']]);
   if (isFull(reply)) throw reply;
+  return null;
 }
 
 async function infoOf(session: Session): Promise<ReadonlyMap<string, string>> {
@@ -144,7 +155,7 @@ async function infoOf(session: Session): Promise<ReadonlyMap<string, string>> {
   return new Map([...sections.values()].flatMap((section) => [...section]));
 }
 
-async function firstReading(session: Session, identity: Identity) {
+async function firstReading(session: Session, identity: Identity, user: string) {
   const first = await infoOf(session);
   const atUs = systemClock.nowUs();
   const isSentinel = identity.kind === 'sentinel';
@@ -157,22 +168,30 @@ async function firstReading(session: Session, identity: Identity) {
   const connections = typeof list === 'string' ? countByAddress(withoutSentinels(list)) : unlisted;
   const watchers = typeof list === 'string' ? watchersIn(list) : [];
   const asked = { view, connections, atUs };
-  if (!isSentinel)
-    return { ...asked, state: { ...(await configuration(session, watchers)), first } };
   const [users] = await session.pipeline([['ACL', 'LIST']]);
-  return { ...asked, state: null, givesVote: givesVote(users, usersOf(watchers)) };
+  if (isSentinel) {
+    const links = typeof list === 'string' && { linkedIds: watchers.map(({ idStart }) => idStart) };
+    return { ...asked, ...links, state: null, givesVote: givesVote(users, usersOf(watchers)) };
+  }
+  if (isDeniedSettings(users, user)) session.withhold('CONFIG GET');
+  const held = await countHeldClients(session, first, list);
+  return { ...asked, state: { ...(await configuration(session, watchers, users)), first, held } };
 }
 
 function usersOf(watchers: readonly Watcher[]): readonly string[] {
   return watchers.map(({ user }) => user);
 }
 
-/** A line of INFO commandstats. Before Redis 7, the subcommands are counted together. */
-const passwordCommand = /^cmdstat_(config|acl)(\|(set|setuser|load))?:/m;
+/** Before Redis 7, INFO commandstats counts the subcommands together. */
+const passwordCommands = ['config', 'config|set', 'acl', 'acl|setuser', 'acl|load'];
 
 const refusalSettings = ['bind', 'protected-mode', 'stop-writes-on-bgsave-error'];
 
-async function configuration(session: Session, watchers: readonly Watcher[]) {
+async function configuration(
+  session: Session,
+  watchers: readonly Watcher[],
+  users: Reply | undefined,
+) {
   const askAll = async (_: string, argvs: readonly string[][]) =>
     (await session.pipeline(argvs)).map(asAskReply);
   const names = [
@@ -182,11 +201,10 @@ async function configuration(session: Session, watchers: readonly Watcher[]) {
     'masterauth',
     'requirepass',
   ];
-  const [profile, [commands, users, calls, ...configs]] = await Promise.all([
+  const [profile, [commands, stats, ...configs]] = await Promise.all([
     readProfile({ askAll }, ''),
     session.pipeline([
       ['COMMAND', 'INFO', ...promotionCommands],
-      ['ACL', 'LIST'],
       ['INFO', 'commandstats'],
       ...names.map((name) => ['CONFIG', 'GET', name]),
     ]),
@@ -197,12 +215,15 @@ async function configuration(session: Session, watchers: readonly Watcher[]) {
       Array.isArray(reply) && reply.length > 1 ? [[names[at] ?? '', String(reply[1] ?? '')]] : [],
     ),
   );
+  const counts = String(stats).matchAll(/^cmdstat_(\S+):calls=(\d+)/gm);
+  const calls = new Map(Array.from(counts, ([, name = '', count]) => [name, Number(count)]));
   return {
     profile,
+    calls,
     settings: { ...profile.settings, ...settings },
     isWatched: watchers.length > 0,
     ...(watchers.length > 0 &&
-      passwordCommand.test(String(calls)) && {
+      passwordCommands.some((name) => calls.has(name)) && {
         watchedSinceMs: Date.now() - Math.max(...watchers.map(({ ageMs }) => ageMs)),
       }),
     lacksCommands: lackedCommands(commands, users, usersOf(watchers)),

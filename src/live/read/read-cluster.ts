@@ -13,6 +13,7 @@ import { type Passwords, passwordOf } from '../../source/login/password.ts';
 import { secretReferences } from '../../source/login/secret-references.ts';
 import { accessTo } from '../access.ts';
 import { secretNewerThanLogin, withoutUnsentCommands } from '../acl.ts';
+import { withDeclaredFence } from '../drift.ts';
 import type { LiveCluster, LiveNamespace, LiveServer, Workload } from '../reading.ts';
 import { type Found, redisesOf, serversIn, workloadsByAddress } from '../redises.ts';
 import { type AskOptions, askServer, refusedLogin } from './ask-server.ts';
@@ -167,7 +168,8 @@ async function readNamespace(name: string, reading: Reading): Promise<LiveNamesp
   const objects = declaredIn(exported);
   const pods = exported.filter(({ kind }) => kind === 'Pod');
   const found = serversIn(objects, pods, selector);
-  const servers = await Promise.all(found.map((one) => readServer(name, objects, one, reading)));
+  const asked = await Promise.all(found.map((one) => readServer(name, objects, one, reading)));
+  const servers = asked.map((one) => withDeclaredFence(objects, one));
   const nodes = await reading.nodes();
   const near = workloadsByAddress(pods);
   let redises = redisesOf(name, objects, pods, servers, { nodes, workloads: near });

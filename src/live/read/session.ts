@@ -25,10 +25,9 @@ export const liveCommands: readonly string[] = [
   'SENTINEL SENTINELS',
 ];
 
-export type Session = Pick<Connection, 'send' | 'pipeline' | 'close'>;
-
-function isListed([command = '', subcommand]: readonly string[]): boolean {
-  return liveCommands.includes(command) || liveCommands.includes(`${command} ${subcommand}`);
+export interface Session extends Pick<Connection, 'send' | 'pipeline' | 'close'> {
+  /** Takes a command off this session's list, because each denial would add to the server's ACL LOG. */
+  withhold(command: string): void;
 }
 
 /**
@@ -48,6 +47,9 @@ export async function openSession(
   signal.addEventListener('abort', close, { once: true });
   connection.onClose(() => signal.removeEventListener('abort', close));
   await connection.opened(timeoutMs);
+  const listed = new Set(liveCommands);
+  const isListed = ([command = '', subcommand]: readonly string[]): boolean =>
+    listed.has(command) || listed.has(`${command} ${subcommand}`);
   const pipeline = async (argvs: readonly (readonly string[])[]): Promise<readonly Reply[]> => {
     const replies = [...(await connection.pipeline(argvs.filter(isListed)))];
     const lost = replies.find((reply) => reply instanceof Error && !isReplyError(reply));
@@ -59,6 +61,7 @@ export async function openSession(
   return {
     close,
     pipeline,
+    withhold: (command) => void listed.delete(command),
     async send(argv) {
       const [reply] = await pipeline([argv]);
       if (reply instanceof Error) throw reply;

@@ -79,6 +79,8 @@ function stateOf({ info, later, server: _, ...change }: Change): DataState {
     first: new Map(Object.entries(fields)),
     second: new Map(Object.entries({ ...fields, ...later })),
     elapsedMs: 5000,
+    calls: new Map(),
+    heldClients: [0, 0],
     isWatched: false,
     lacksCommands: [],
     deniesCommands: [],

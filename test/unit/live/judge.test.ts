@@ -127,7 +127,6 @@ describe('whether it can fail over', () => {
     expect(failsOn('error', result)).toBe(true);
   });
 
-  const tilted = sentinelView(1, 0);
   test.each<[string, WorldState, RegExp, Setup?]>([
     [
       'a silent replica',
@@ -146,15 +145,6 @@ describe('whether it can fail over', () => {
       plain,
       /not found/,
       { changes: { 'redis-0': { isWatched: true } } },
-    ],
-    [
-      'TILT',
-      worldOf(0, {
-        sentinels: [
-          { ...tilted, ...(tilted.sentinel && { sentinel: { ...tilted.sentinel, tilt: true } }) },
-        ],
-      }),
-      /TILT/i,
     ],
     [
       'a renamed command',

@@ -1,0 +1,263 @@
+import { describe, expect, test } from 'vitest';
+import { countHeldClients } from '../../../src/live/read/held-clients.ts';
+import { changed, saying } from '../topology/cluster-world.ts';
+import { podOf, sentinelView, worldOf } from '../topology/replication-world.ts';
+import { judged, mib, statefulSet } from './cluster.ts';
+import {
+  allSay,
+  cluster,
+  lone,
+  masterAt,
+  ofState,
+  replicaAt,
+  sentinels,
+  server,
+  shards,
+} from './states.ts';
+
+const failoverIn = async (world, setup?) => (await judged(world, setup)).redises[0].failover;
+const answer = (word, reason) => ({
+  answer: word,
+  reason: reason && expect.stringMatching(reason),
+});
+const yes = answer('yes', null);
+const on = (pods, change) => ({ changes: Object.fromEntries(pods.map((pod) => [pod, change])) });
+const written = { later: { rdb_changes_since_last_save: '1' } };
+
+describe('a Service', () => {
+  const service = (name, selector, port, more = {}) => ({
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name },
+    spec: { selector, ports: [{ port, ...more }] },
+  });
+  const flawOf = async (objects, world = sentinels) =>
+    ofState(await judged(world, { objects })).find(({ id }) => id === 'service-reaches-no-server')
+      ?.message;
+  const own = { app: 'redis' };
+  const working = service('data', own, 6379);
+  const client = statefulSet('web', 1, 'web');
+  client.spec.template.spec.containers[0] = {
+    name: 'web',
+    image: 'web:1',
+    env: [{ name: 'REDIS_URL', value: 'redis://old:6379' }],
+  };
+
+  test.each([
+    [
+      'for the Sentinels without pods',
+      [working, service('s', { app: 'typo' }, 26379)],
+      /s selects no pod, with app=typo/,
+    ],
+    [
+      'that is the only way to the master',
+      [service('old', { app: 'typo' }, 6379)],
+      /old selects no pod/,
+    ],
+    [
+      'that a workload names',
+      [working, client, service('old', { app: 'typo' }, 6379)],
+      /old selects no pod/,
+    ],
+    ['to a closed port', [service('data', own, 6379, { targetPort: 6380 })], /targetPort 6380/],
+    [
+      'to a port name that no pod has',
+      [service('data', own, 6379, { targetPort: 'db' })],
+      /targetPort db/,
+    ],
+  ])('%s is broken', async (_, objects, message) => {
+    expect(await flawOf(objects)).toMatch(message);
+  });
+
+  test.each([
+    ['that works', [working, service('s', own, 26379)]],
+    ['that is left over beside one that works', [working, service('old', { app: 'gone' }, 6379)]],
+    ['for another port', [service('web', { app: 'gone' }, 80)]],
+    [
+      'for a workload that is scaled to zero',
+      [statefulSet('spare', 0, 'sh'), service('s', { app: 'spare' }, 26379)],
+    ],
+    ['for a role that nobody has', [service('readers', { ...own, role: 'replica' }, 6379)]],
+  ])('%s is not', async (_, objects) => {
+    expect(await flawOf(objects)).toBeUndefined();
+  });
+
+  test('needs a ready pod, unless it publishes the others', async () => {
+    const world = worldOf(0, { pods: [0, 1, 2].map((at) => podOf(at, { ready: false })) });
+    expect(await flawOf([working], world)).toMatch(/no pod that is ready/);
+    const spec = { ...working.spec, publishNotReadyAddresses: true };
+    expect(await flawOf([{ ...working, spec }], world)).toBeUndefined();
+  });
+});
+
+describe('the address that a Cluster node announces', () => {
+  const announcing = (at, change) =>
+    changed(
+      at,
+      ({ slots, myId }) => ({
+        slots: slots.map((range) => ({
+          ...range,
+          nodes: range.nodes.map((one) => (one.id === myId ? { ...one, ...change } : one)),
+        })),
+      }),
+      saying(at, change, cluster),
+    );
+
+  test.each([
+    [masterAt, { port: 6380 }, /cannot reach a master.*:6380, but listens at .*:6379/],
+    [masterAt, { ip: '10.7.7.7' }, /cannot reach a master.*10\.7\.7\.7/],
+    [replicaAt, { port: 6380 }, /once promoted.*:6380/],
+  ])('is wrong on node %i with %j', async (at, change, reason) => {
+    expect(await failoverIn(announcing(at, change))).toEqual(answer('no', reason));
+  });
+
+  test('may have any port on which the server listens', async () => {
+    const setup = on([shards[masterAt].pod], { info: { listener1: 'name=tls,bind=*,port=6380' } });
+    expect(await failoverIn(announcing(masterAt, { port: 6380 }), setup)).toEqual(yes);
+  });
+
+  test('is named as untried where it is a name outside the pods', async () => {
+    const result = await judged(announcing(masterAt, { ip: 'shard.example.com' }));
+    expect(result.redises[0].failover).toEqual(yes);
+    expect(result.notes.join()).toContain('shard.example.com:6379 outside the pods');
+    expect((await judged(cluster)).notes.join()).not.toContain('outside the pods');
+  });
+});
+
+describe("a master's answer, without CONFIG GET", () => {
+  const paused = new Map([['client|pause', 1]]);
+  const overLimit = { info: { current_eviction_exceeded_time: '9000', evicted_keys: '3' } };
+  test.each([
+    [{ later: { errorstat_MISCONF: 'count=1' } }, answer('no', /MISCONF/)],
+    [{ later: { errorstat_OOM: 'count=1' } }, answer('no', /OOM/)],
+    [{ later: { errorstat_NOREPLICAS: 'count=1' } }, answer('no', /NOREPLICAS/)],
+    [{ info: { errorstat_OOM: 'count=9' } }, yes],
+    [overLimit, answer('no', /OOM/)],
+    [{ ...overLimit, later: { evicted_keys: '4' } }, yes],
+    [{ info: { role: 'master', min_slaves_good_slaves: '0' } }, answer('no', /NOREPLICAS/)],
+    [{ info: { paused_actions: 'write' } }, answer('no', /paused/)],
+    [{ info: { paused_actions: 'none' }, calls: paused }, yes],
+    [{ heldClients: [1, 1] }, answer('no', /paused/)],
+    [{ heldClients: [1, 1], ...written }, yes],
+    [{ heldClients: [1, 0] }, yes],
+    [{ heldClients: [0, 1] }, answer('unread', /CLIENT PAUSE/)],
+    [{ calls: paused }, answer('unread', /CLIENT PAUSE/)],
+    [{ calls: paused, ...written }, yes],
+    [{ calls: paused, isWatched: true }, yes],
+    [{ calls: new Map([...paused, ['client|unpause', 1]]) }, yes],
+  ])('follows from %j (%#)', async (change, expected) => {
+    expect(await failoverIn(sentinels, on(['redis-0'], change))).toEqual(expected);
+  });
+
+  const fenced = (declaredFence, more = {}) => ({
+    info: { min_slaves_good_slaves: '2' },
+    server: { declaredFence },
+    ...more,
+  });
+  const calls = new Map([['config|set', 1]]);
+  test.each([
+    ['redis-0', fenced(1), yes],
+    ['redis-0', fenced(3), answer('unread', /min-replicas-to-write was not read/)],
+    ['redis-0', fenced(undefined), answer('unread', /min-replicas-to-write was not read/)],
+    ['redis-0', fenced(1, { calls }), answer('unread', /min-replicas-to-write was not read/)],
+    ['redis-0', fenced(1, { calls, ...written }), yes],
+    ['redis-1', fenced(1), yes],
+    ['redis-1', fenced(2), answer('unread', /once promoted.*declared as 2/)],
+    ['redis-1', fenced(undefined), answer('unread', /once promoted.*in no manifest/)],
+  ])('with a fence on %s (%#)', async (pod, change, expected) => {
+    expect(await failoverIn(sentinels, on([pod], change))).toEqual(expected);
+  });
+
+  test('any fence stops the successor of a master with one replica', async () => {
+    const [online] = sentinels.views.get('uid-0').server.replication.connectedReplicas;
+    const views = [server(0, { connectedReplicas: [online] }), server(2, { masterLink: 'down' })];
+    expect(await failoverIn(worldOf(0, { views }), on(['redis-1'], fenced(1)))).toEqual(
+      answer('no', /min-replicas-to-write is set/),
+    );
+  });
+
+  test('a Cluster master that reports cluster_state fail is down', async () => {
+    const world = changed(masterAt, () => ({ clusterState: 'fail' }), cluster);
+    expect(await failoverIn(world)).toEqual(answer('no', /CLUSTERDOWN/));
+  });
+
+  test('a note says that the settings were not read', async () => {
+    const notesOf = async (change) =>
+      (await judged(lone, on(['redis-0'], change))).notes?.join() ?? '';
+    expect(await notesOf({})).toContain('most settings of redis-0 were not read');
+    expect(await notesOf({ settings: { dir: '/data' } })).not.toContain('were not read');
+  });
+
+  test('a cache that has never forked may fill more of its memory limit', async () => {
+    const idsWith = async (forks) => {
+      const info = { used_memory: `${200 * mib}`, total_forks: forks };
+      const result = await judged(lone, on(['redis-0'], { info, settings: { appendonly: 'no' } }));
+      return ofState(result).map(({ id }) => id);
+    };
+    expect(await idsWith('0')).not.toContain('memory-near-limit');
+    expect(await idsWith('1')).toContain('memory-near-limit');
+  });
+});
+
+test.each([
+  ['flags=b db=0 cmd=set', 1],
+  ['flags=xb db=0 cmd=exec', 1],
+  ['flags=N db=0 cmd=set', 0],
+  ['flags=b db=0 cmd=blpop', 0],
+  ['flags=b db=0 cmd=wait', 0],
+  ['flags=b db=0 cmd=ft.search', 0],
+])('a client with %s counts as %i held', async (fields, count) => {
+  const described = (name) => [
+    name,
+    1,
+    [name.includes('.') ? 'module' : 'write'],
+    0,
+    0,
+    0,
+    [name === 'blpop' ? '@blocking' : '@slow'],
+  ];
+  const session = { pipeline: async ([[, , ...names]]) => [names.map(described)] };
+  const info = new Map([['blocked_clients', '1']]);
+  expect(await countHeldClients(session, info, `id=1 name= ${fields} user=bob\n`)).toBe(count);
+});
+
+describe('a voter', () => {
+  const tilted = (at) => {
+    const view = sentinelView(at, 0);
+    return worldOf(0, { sentinels: [{ ...view, sentinel: { ...view.sentinel, tilt: true } }] });
+  };
+
+  test('in TILT mode does not count', async () => {
+    expect(await failoverIn(tilted(1))).toEqual(answer('no', /redis-1: it is in TILT/));
+    expect(await failoverIn(tilted(0))).toEqual(yes);
+  });
+
+  test("at an address that is not its own counts only if the others' links arrive", async () => {
+    const at = (ip) =>
+      allSay((own) => ({ sentinels: own.sentinels.map((one) => ({ ...one, ip })) }));
+    const linked = (linkedIds) =>
+      on(
+        [0, 1, 2].map((n) => `redis-${n}/sentinel`),
+        { server: { linkedIds } },
+      );
+    const ids = [0, 1, 2].map((n) => sentinelView(n, 0).sentinel.myId);
+    expect(await failoverIn(at('0.0.0.0'), linked([]))).toEqual(
+      answer('no', /announce 0\.0\.0\.0:26379/),
+    );
+    expect(await failoverIn(at('10.96.0.7'), linked(ids))).toEqual(yes);
+    expect(await failoverIn(sentinels, linked([]))).toEqual(yes);
+  });
+});
+
+test('a master without a replica in sync tells of disconnections at the buffer limit', async () => {
+  const world = worldOf(0, { views: [server(0, { connectedReplicas: [] })] });
+  const after = (drops) =>
+    failoverIn(
+      world,
+      on(['redis-0'], {
+        info: { sync_full: '80', client_output_buffer_limit_disconnections: drops },
+      }),
+    );
+  expect(await after('77')).toEqual(answer('no', /80 full syncs and 77 disconnections/));
+  expect(await after('0')).toEqual(answer('no', /no replica in sync$/));
+});
