@@ -103,7 +103,7 @@ export async function init(
   }
   if (namespace !== undefined) throw new UsageError('--namespace: it is for --live or --snapshot');
   for (const path of [planPath, workflowPath]) requireAbsent(root, path);
-  const { planned, ...leftOut } = await withConfinedSchemas(() =>
+  const { planned, hasUnread, ...leftOut } = await withConfinedSchemas(() =>
     planRepository(root, options, signal),
   );
   const names = uniqueNames(planned.map(({ choice }) => choice.name));
@@ -150,7 +150,7 @@ export async function init(
   const advice = planned.flatMap(({ choice }) => choice.advice);
   const isUnfinished =
     plans.some(({ status }) => status !== 'accepted') ||
-    leftOut.skipped.length + leftOut.invalid.length > 0 ||
+    hasUnread ||
     planned.some(({ choice, plan }) => plan.lacksInput || usesDefaults(choice.source));
   return {
     found: plans.map(({ found }) => found).join('; '),
@@ -172,7 +172,7 @@ async function planRepository(
   root: string,
   { flags, all = false, ...advisers }: InitOptions,
   signal: AbortSignal,
-): Promise<LeftOut & { readonly planned: readonly Planned[] }> {
+): Promise<LeftOut & { readonly planned: readonly Planned[]; readonly hasUnread: boolean }> {
   const tooLarge: InvalidFile[] = [];
   const files = await repositoryFiles(root, signal, (file, message) =>
     tooLarge.push({ file, message }),
@@ -184,10 +184,7 @@ async function planRepository(
   requireNoSnapshot(named);
   const isNamed = ({ file }: { readonly file: string }) =>
     named.some((path) => file === path || isBelow(file, path));
-  const invalid = [...search.invalid, ...tooLarge].filter(isNamed).map(({ message }) => message);
-  const skipped = search.unsupported
-    .filter(isNamed)
-    .map(({ file, description }) => `${file}: ${description}`);
+  const skipped: string[] = [];
   for (const folder of await submodulesOf(root)) {
     if (existsSync(join(root, folder, '.git'))) continue;
     skipped.push(
@@ -201,15 +198,27 @@ async function planRepository(
     ...found.flatMap(copyLines),
     ...found.filter(isSkipped).map(({ source }) => `${flagsOf(source)}  # an archive, by its path`),
   ];
-  const refusal = (lines: readonly string[], isUnrendered: boolean) =>
-    new UsageError(
-      [
-        ...lines,
-        ...skippedLines({ invalid, skipped, unplanned }),
-        ...otherWayLines(isUnrendered || skipped.length + invalid.length > 0 ? otherWays : []),
-      ].join('\n'),
-    );
   const planned: Planned[] = [];
+  const leftOut = () => {
+    const used = planned.flatMap(({ plan }) => withCheckedPaths(root, plan.values).paths);
+    const isUnused = ({ file }: { readonly file: string }) => !used.includes(file);
+    const invalid = [...search.invalid, ...tooLarge].filter(isNamed).filter(isUnused);
+    // A plan that uses a file still does not test the other product in that file.
+    const refused = search.unsupported
+      .filter(isNamed)
+      .filter((one) => one.isOtherProduct || isUnused(one));
+    return {
+      invalid: invalid.map(({ message }) => message),
+      skipped: [...refused.map(({ file, description }) => `${file}: ${description}`), ...skipped],
+      unplanned,
+      hasUnread: invalid.length + skipped.length > 0 || refused.some((one) => !one.isOtherProduct),
+    };
+  };
+  const refusal = (lines: readonly string[], isUnrendered: boolean) => {
+    const rest = leftOut();
+    const ways = otherWayLines(isUnrendered || rest.hasUnread ? otherWays : []);
+    return new UsageError([...lines, ...skippedLines(rest), ...ways].join('\n'));
+  };
   const planEach = async (choices: readonly Choice[]): Promise<void> => {
     if (choices.length > 1 && !all) {
       const hasDefaults = choices.some(({ source }) => usesDefaults(source));
@@ -235,14 +244,15 @@ async function planRepository(
     }
   };
   await planEach(found.filter((one) => !isSkipped(one)));
-  if (planned.length > 0) return { planned, invalid, skipped, unplanned };
+  if (planned.length > 0) return { planned, ...leftOut() };
+  const hasSkipped = leftOut().skipped.length > 0;
   throw refusal(
     [
-      skipped.length > 0
+      hasSkipped
         ? 'init: found no Redis or Valkey server that can be tested; if there is one, name it with --manifests PATH or --chart CHART'
         : 'init: found no manifests, kustomization, chart or release with Redis here; name yours with --manifests PATH or --chart CHART',
     ],
-    true,
+    !hasSkipped,
   );
 }
 

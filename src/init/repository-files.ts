@@ -6,7 +6,7 @@ import { mebibytes } from '../model/input-limits.ts';
 import { confinedPath } from '../platform/confined-path.ts';
 import { findOnPath } from '../platform/find-on-path.ts';
 import { runProcess } from '../platform/process.ts';
-import { foldersAbove, pathFrom } from './search/repository.ts';
+import { archiveFile, foldersAbove, pathFrom } from './search/repository.ts';
 
 const skippedFolders = ['.git', 'node_modules'];
 /** Marks a report folder, which holds copies of manifests. */
@@ -36,7 +36,7 @@ export function requireRepositoryRoot(root: string): void {
 }
 
 /**
- * The YAML and JSON files, templates and scripts of a checkout and its submodules, sorted, by their
+ * The YAML and JSON files, templates, scripts and archives of a checkout and its submodules, sorted, by their
  * paths from `root`. Links, ignored files and report folders are left out.
  * @param onTooLarge is told of each YAML file that is left out for its size
  */
@@ -54,7 +54,7 @@ export async function repositoryFiles(
     /\.(ts|js|py|go)$/.test(file) && foldersAbove(file).some((folder) => projects.has(folder));
   const wanted = [...new Set(all)].filter(
     (file) =>
-      ([sourceFile, templateFile, generatorFile].some((name) => name.test(file)) ||
+      ([sourceFile, templateFile, generatorFile, archiveFile].some((name) => name.test(file)) ||
         isProgram(file)) &&
       !file.split('/').some((part) => skippedFolders.includes(part)) &&
       !reports.some((folder) => file.startsWith(folder)),

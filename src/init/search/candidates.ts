@@ -2,8 +2,9 @@ import { posix } from 'node:path';
 import { imagesOf } from '../../kube/pod-template.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
 import { outsideReference } from '../../source/render/outside-references.ts';
+import { findChartArchives } from './chart-archives.ts';
 import { Charts } from './charts.ts';
-import { type FoundSetup, type Refused, withAdvice } from './found.ts';
+import { type FoundSetup, otherProduct, type Refused, withAdvice } from './found.ts';
 import { joinServers } from './join-servers.ts';
 import { Kustomizations } from './kustomizations.ts';
 import { findManifests, isPlainTemplate, withoutRefusedFiles } from './manifests.ts';
@@ -84,9 +85,10 @@ export async function findCandidates(
   const plain = manifests.filter((file) => !kustomizations.isResource(file));
   const releases = findRedisReleases(repository, charts);
   const users = [...releases.found, ...(await kustomizations.find(renderer))];
-  const all = [...users, ...charts.find(users), ...findManifests(repository, plain)];
+  const unpacked = [...users, ...charts.find(users), ...findManifests(repository, plain)];
   const isListed = (one: FoundSetup) =>
     !one.isPart && stageOfFound(repository, one) !== 'test-data';
+  const all = [...unpacked, ...findChartArchives(repository, charts, unpacked.filter(isListed))];
   const refused: Refused[] = [];
   const usable: FoundSetup[] = [];
   for (const one of rankCandidates(repository, all.filter(isListed))) {
@@ -104,10 +106,7 @@ export async function findCandidates(
   ];
   const unsupported = [...findUnsupported(repository, charts, manifests), ...releases.unsupported]
     .filter(({ file }) => stageOf(repository, file) !== 'test-data')
-    .map(({ file, product, what }) => ({
-      file,
-      description: `${product} is not supported (${what})`,
-    }));
+    .map(otherProduct);
   const candidates = named(repository, [...listed.keys()], listed);
   const isReal = ({ file }: Refused) => stageOf(repository, file) !== 'test-data';
   const declared = new Set(releases.found.flatMap(({ paths }) => paths));

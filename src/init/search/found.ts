@@ -52,6 +52,8 @@ export interface FoundSetup {
 export interface Refused {
   readonly file: string;
   readonly description: string;
+  /** No other way to read the file makes this server testable. */
+  readonly isOtherProduct?: true;
 }
 
 /** A server that speaks Redis's protocol, and that a run cannot test. */
@@ -60,6 +62,10 @@ export interface Unsupported {
   readonly product: 'Dragonfly' | 'KeyDB';
   /** A description of the unsupported workload, release or chart. */
   readonly what: string;
+}
+
+export function otherProduct({ file, product, what }: Unsupported): Refused {
+  return { file, description: `${product} is not supported (${what})`, isOtherProduct: true };
 }
 
 /** The folders around the candidate's first path, the nearest first. */

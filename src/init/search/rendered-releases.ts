@@ -38,16 +38,13 @@ export async function findRenderedReleases(
     const declaring = templates.flatMap((file) => {
       const names = [...repository.text(file).matchAll(/^ +chart: *["']?([\w./:-]+)/gm)];
       const form = 'the release that this template declares';
-      return names.flatMap(([, chart = '']) => {
-        const description = installStep(repository, file, form, installOf(chart));
-        return description === null ? [] : { file, description };
-      });
+      return names.flatMap(
+        ([, chart = '']) => installStep(repository, file, form, installOf(chart)) ?? [],
+      );
     });
     const [only, second] = declaring.length > 0 ? declaring.map(({ file }) => file) : templates;
     const file = only !== undefined && second === undefined ? only : folder;
-    found.push(
-      ...(steps.length > 0 ? steps.map((description) => ({ file, description })) : declaring),
-    );
+    found.push(...(steps.length > 0 ? steps.map((step) => ({ ...step, file })) : declaring));
   }
   return found;
 }

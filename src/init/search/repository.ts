@@ -13,6 +13,7 @@ const manifestStart = /^(apiVersion *:| {0,4}\{? *"apiVersion" *:)/m;
 const templateAction = /(^|[:-] )[ \t]*\{\{/m;
 /** What SOPS adds to a file, and what only kustomize or Flux reads. */
 const otherFormat = /^(sops *:|\s*"sops" *:|apiVersion *: *["']?kustomize\.)/m;
+export const archiveFile = /\.(tgz|tar\.gz)$/i;
 export const valuesFile = /(^|[/._-])values([._-][^/]*)?\.ya?ml$/i;
 
 /**
@@ -26,11 +27,13 @@ export class Repository {
   readonly errors = new Map<string, string>();
   readonly #listed: ReadonlySet<string>;
   readonly #below = new Map<string, string[]>();
-  readonly #texts = new Map<string, string>();
+  readonly #texts: Map<string, string>;
   readonly #maps = new Map<string, JsonMap>();
   readonly #objects = new Map<string, readonly KubeObject[] | null>();
 
-  constructor(root: string, files: readonly string[]) {
+  /** @param texts those of the listed files that are not on disk */
+  constructor(root: string, files: readonly string[], texts?: ReadonlyMap<string, string>) {
+    this.#texts = new Map(texts);
     this.root = root;
     this.files = files;
     this.#listed = new Set(files);
@@ -48,9 +51,9 @@ export class Repository {
     return this.#below.get(folder) ?? [];
   }
 
-  /** Empty for a file that is not listed. */
+  /** Empty for an archive, and for a file that is not listed. */
   text(file: string): string {
-    if (!this.has(file)) return '';
+    if (!this.has(file) || archiveFile.test(file)) return '';
     let text = this.#texts.get(file);
     if (text === undefined) {
       const bytes = readFileSync(join(this.root, file));

@@ -1,6 +1,6 @@
 /** The values files that a chart has for its sites or environments, and for its own tests. */
 import { posix } from 'node:path';
-import { foldersAbove, type Repository } from './repository.ts';
+import { archiveFile, foldersAbove, type Repository } from './repository.ts';
 import { redisWord, wordsIn } from './signs.ts';
 import { stageOf } from './stage.ts';
 
@@ -58,16 +58,34 @@ export function valuesFilesOf(
   possible: readonly string[],
   keys: ReadonlySet<string>,
 ): ValuesFile[] {
+  const hasChartKeys = (file: string): boolean => {
+    const own = Object.keys(repository.map(file));
+    return own.filter((key) => keys.has(key)).length > own.length / 2;
+  };
+  if (archiveFile.test(folder)) return filesBeside(repository, folder, hasChartKeys);
   const named = namedFiles(repository, folder);
   const taken = new Set(named.map(({ file }) => file));
   const others = possible.flatMap((file) => {
     if (taken.has(file)) return [];
     const [, site = null, suffix] = ciLayout.exec(posix.relative(folder, file)) ?? [];
-    const own = Object.keys(repository.map(file));
-    const isValues = suffix || own.filter((key) => keys.has(key)).length > own.length / 2;
-    return isValues ? { file, site, isCommon: false, isCi: site !== null } : [];
+    return suffix || hasChartKeys(file) ? { file, site, isCommon: false, isCi: site !== null } : [];
   });
   return [...named, ...others];
+}
+
+/** Beside an archive, values.yaml is the user's: the only site, or what all sites share. */
+function filesBeside(
+  repository: Repository,
+  archive: string,
+  fits: (file: string) => boolean,
+): ValuesFile[] {
+  const folder = posix.dirname(archive);
+  const named = namedFiles(repository, folder).filter(
+    ({ file }) => !file.startsWith(`${archive}/`) && fits(file),
+  );
+  const isCommon = named.some(({ site }) => site !== null);
+  const plain = ['values.yaml', 'values.yml'].map((name) => posix.join(folder, name)).filter(fits);
+  return [...named, ...plain.map((file) => ({ file, site: isCommon ? null : '', isCommon }))];
 }
 
 function namedFiles(repository: Repository, folder: string): ValuesFile[] {

@@ -9,7 +9,7 @@ import { serverProgram } from '../../source/server/trace.ts';
 import { asArgument } from '../given-paths.ts';
 import { templateFile } from '../repository-files.ts';
 import type { Charts } from './charts.ts';
-import type { Refused } from './found.ts';
+import { otherProduct, type Refused } from './found.ts';
 import { type HelmInstall, scriptInstalls, terraformInstalls } from './helm-installs.ts';
 import { isPlainTemplate, isUnrenderedTemplate } from './manifests.ts';
 import { pathFrom, type Repository, valuesFile } from './repository.ts';
@@ -52,9 +52,10 @@ export function findUnread(repository: Repository, charts: Charts): Refused[] {
     const installs = (/helm[ _]/.test(text) ? read(text) : []).filter(({ chart, repo }) => {
       return repo || !pathsFor(file, chart).some((path) => charts.folders.has(path));
     });
-    const steps = installs.flatMap((one) => installStep(repository, file, form, one) ?? []);
+    const ofInstalls = installs.flatMap((one) => installStep(repository, file, form, one) ?? []);
+    const steps: string[] = [];
     const generator = generators.find(([pattern]) => pattern.test(file));
-    if (generator && steps.length === 0 && namesServer(text)) {
+    if (generator && ofInstalls.length === 0 && namesServer(text)) {
       const [, name, command] = generator;
       steps.push(`${name} is not read; save its manifests with ${command}, ${renderedFlags}`);
     }
@@ -64,7 +65,8 @@ export function findUnread(repository: Repository, charts: Charts): Refused[] {
       );
     }
     if (isUnreadTemplate(repository, charts, file)) steps.push(templateStep);
-    return [...new Set(steps)].map((description) => ({ file, description }));
+    const distinct = new Map(ofInstalls.map((one) => [one.description, one]));
+    return [...distinct.values(), ...steps.map((description) => ({ file, description }))];
   });
 }
 
@@ -166,10 +168,10 @@ export function installStep(
   file: string,
   form: string,
   install: HelmInstall,
-): string | null {
+): Refused | null {
   const name = chartNameOf(install.chart);
   const product = unsupportedProduct(`${install.repo}/${install.chart}`);
-  if (product !== null) return `${product} is not supported (${form})`;
+  if (product !== null) return otherProduct({ file, product, what: form });
   const files = install.valuesFiles.map((one) =>
     pathsFor(file, one).find((path) => repository.has(path)),
   );
@@ -178,7 +180,8 @@ export function installStep(
   const rest = install.hasOtherValues
     ? 'put the values that it sets into a further --values file, without secrets, and '
     : '';
-  return `${form} is not read; ${rest}run: redis-k8s-chaos init ${flagsOf(install, files)}`;
+  const description = `${form} is not read; ${rest}run: redis-k8s-chaos init ${flagsOf(install, files)}`;
+  return { file, description };
 }
 
 /** A word in capitals stands for what the text does not tell. */

@@ -57,6 +57,31 @@ test('prints no other way for a Redis that it has rendered', async () => {
   );
 });
 
+const dragonfly = workload('cache', 'image: docker.dragonflydb.io/dragonflydb/dragonfly:v1.30.0');
+
+test.each([
+  ['another folder', { 'k8s/kv.yaml': lone, 'other/cache.yaml': dragonfly }],
+  ["the plan's file", { 'kv.yaml': lone + dragonfly }],
+  ['a script', { 'k8s/kv.yaml': lone, 'up.sh': 'helm install b oci://charts.invalid/keydb' }],
+])('names another product in %s, and does not doubt a complete plan for it', async (_, files) => {
+  const result = await repository(files).written();
+  expect(result).toMatchObject({ status: 'accepted', otherWays: [] });
+  expect(result.output).toMatch(/(Dragonfly|KeyDB) is not supported/);
+  expect(result.output).not.toContain('To test what production runs');
+});
+
+test('offers no other way where it finds only another product', async () => {
+  const output = await repository({ 'k8s/cache.yaml': dragonfly }).refusal();
+  expect(output).toContain('Dragonfly is not supported');
+  expect(output).not.toContain(agentPrompt());
+});
+
+test('still offers them for an unread Redis beside another product', async () => {
+  const unread = { 'up.sh': 'helm install b oci://charts.invalid/redis' };
+  const files = { 'k8s/kv.yaml': lone, 'other/cache.yaml': dragonfly, ...unread };
+  expect((await repository(files).written()).otherWays).toEqual(otherWays);
+});
+
 test.skipIf(spawnSync('helm', ['version']).status !== 0)(
   "offers them for a chart's defaults, and its own rendering works beside that plan",
   async () => {

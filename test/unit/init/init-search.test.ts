@@ -262,8 +262,16 @@ test("names Dragonfly and KeyDB, and takes neither them nor a cloud's Redis", as
   });
   expect(candidates).toEqual([]);
   expect(unsupported).toEqual([
-    { file: 'a/a.yaml', description: 'Dragonfly is not supported (Dragonfly cache)' },
-    { file: 'b/b.yaml', description: 'KeyDB is not supported (StatefulSet store)' },
+    {
+      file: 'a/a.yaml',
+      description: 'Dragonfly is not supported (Dragonfly cache)',
+      isOtherProduct: true,
+    },
+    {
+      file: 'b/b.yaml',
+      description: 'KeyDB is not supported (StatefulSet store)',
+      isOtherProduct: true,
+    },
   ]);
 });
 
