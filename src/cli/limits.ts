@@ -67,7 +67,7 @@ export const checkLimits: LimitsById<CheckId> = {
   ],
   'routes-kept': [
     "A route shows what the settings allow, and not what the client's library does with them. An address in the image is not seen.",
-    'NetworkPolicies are evaluated on the manifests. Other kinds of policy and meshes are not judged.',
+    'NetworkPolicies are evaluated on the manifests. The rules of other kinds of policy are not read, so a route that one of them selects is unknown. A policy outside your manifests, or in another namespace than both ends, is not seen.',
   ],
   'service-keeps-master': [
     'The check cannot know that a client only reads. Waive it for such a client.',
@@ -177,6 +177,9 @@ export const ruleLimits: LimitsById<string> = {
   ],
   'client-port-wrong': [
     'Lint [reads variables, flags and mounted files](reference/routes.md#what-is-read). It misses an address inside an image or a secret store, and the Services that an operator creates. Run your app to test those.',
+  ],
+  'client-blocked': [
+    'Lint says nothing where a policy of another kind selects the client or Redis, because that policy may allow the connection. A change that brings the block gets `policy-blocks-client` instead.',
   ],
   'client-mode-wrong': [
     "Lint cannot see which client the app's code creates, so it misses a plain client of a cluster. Run your app to test that.",

@@ -44,7 +44,7 @@ type Kept =
   | 'rejectedUsers' | 'removed' | 'repeats' | 'replicas' | 'restarted' | 'right' | 'role' | 'replicationId' | 'runId' | 'save'
   | 'script' | 'secret' | 'seed' | 'sentinel' | 'sentinels' | 'server' | 'service' | 'services' | 'shard' | 'silent'
   | 'size' | 'slots' | 'spared' | 'spreadKeys' | 'state' | 'status' | 'summary' | 'template' | 'uid'
-  | 'untried' | 'value' | 'variable' | 'version' | 'was' | 'who' | 'withFailover' | 'working' | 'workload' | 'zone';
+  | 'unreadPolicies' | 'untried' | 'value' | 'variable' | 'version' | 'was' | 'who' | 'withFailover' | 'working' | 'workload' | 'zone';
 
 /** The names of the fields that take any string. */
 type TextNames<T, Name = never> = T extends string

@@ -204,6 +204,7 @@ function unjudgedClients(before: Trial, after: Trial): readonly CureObjection[] 
       ({ check, subject }) =>
         check === 'routes-kept' && failed.some(({ name }) => name === subject.name),
     )
+    .filter(({ type }) => type !== 'route-policy')
     .filter(({ type, subject }) => type !== 'route-login' || isModeAssumed(subject.name))
     .map(({ subject: { name }, reason }) => ({
       name: `unjudged:${name}`,

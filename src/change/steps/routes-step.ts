@@ -7,7 +7,7 @@ import { compareRoutes, needsBaseRoutes } from '../../checker/compare-routes.ts'
 import { shortened } from '../../checker/evidence.ts';
 import { brokenRoutes, mixedRoutes, needlessPasswords } from '../../checker/warnings/routes.ts';
 import { ignoreLine, reasonPlaceholder } from '../../kube/ignore-annotation.ts';
-import { stateOf, unjudgedPart } from '../../model/application/routes.ts';
+import { policyDoubt, stateOf, unjudgedPart } from '../../model/application/routes.ts';
 import { ImageGoneError, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -76,8 +76,8 @@ async function installHead({ plan, runs, state }: RunningContext): Promise<reado
     routes.flatMap((route) => {
       if (!route.counts) return [];
       if (stateOf(route) === 'unknown') return routeText(workload, route);
-      const doubt = unjudgedPart(route);
-      return doubt ? `${workload}: ${doubt}` : [];
+      const doubts = [policyDoubt(route), unjudgedPart(route)];
+      return doubts.flatMap((doubt) => (doubt ? `${workload}: ${doubt}` : []));
     }),
   );
   if (unjudged.length > 0)

@@ -1,6 +1,7 @@
 import { sameRoute } from '../../expectations/route-changes.ts';
 import {
   isForWrites,
+  policyDoubt,
   type RouteResult,
   type RouteState,
   stateOf,
@@ -32,6 +33,7 @@ export function routeResults(
         .flatMap((client) => (client.workload === workload && sameRoute(route, client)) || [])
         .sort((a, b) => stateRank(a) - stateRank(b));
       const { service, isPlain, text } = worst ?? route;
+      const unreadPolicies = worst?.unreadPolicies ?? route.unreadPolicies;
       return {
         workload,
         setting: route.name,
@@ -41,6 +43,7 @@ export function routeResults(
         ...((route.needsClusterClient || worst?.needsClusterClient) && {
           needsClusterClient: true,
         }),
+        ...(unreadPolicies && { unreadPolicies }),
         before: shownState(route),
         after: worst ? shownState(worst) : null,
         detail: text,
@@ -50,8 +53,9 @@ export function routeResults(
   );
 }
 
-/** A write with the run's own login does not show that the client can write. */
+/** A try with the run's own login, or past a policy, does not show what the client can do. */
 function shownState(route: TriedRoute): RouteState {
+  if (policyDoubt(route)) return 'unknown';
   return route.login === 'assumed' && stateOf(route) === 'writes' ? 'unknown' : stateOf(route);
 }
 

@@ -8,6 +8,7 @@ import {
   seenAtMaster,
 } from '../../expectations/route-changes.ts';
 import {
+  policyDoubt,
   type TriedClient,
   type TriedRoute,
   unjudgedPart,
@@ -91,11 +92,14 @@ export function judgeRoutes(
     exemptions.push(...late.exemptions);
     for (const change of changes) {
       const { workload: name, result } = change;
+      const subject = { kind: 'workload', name } as const;
+      const reason = result === 'kept' && policyDoubt(change.route);
+      if (reason)
+        exemptions.push({ type: 'route-policy', reason, check: id, subject, faultId: fault.id });
       // `app-survives` judges a deployed client whose route tells nothing.
       if (result !== 'excused' && after.some((one) => one.workload === name && one.isDeployed))
         continue;
       const exemption = exemptionOf(change);
-      const subject = { kind: 'workload', name } as const;
       if (exemption) exemptions.push({ ...exemption, check: id, subject, faultId: fault.id });
     }
   }

@@ -1,5 +1,6 @@
 import type { TypeOf } from '../schema/nodes.ts';
 import type { routeResult } from '../schema/route-results.ts';
+import { firstFew } from '../text/quantity.ts';
 import type { Place } from '../verdict/fix.ts';
 import type { Paired } from './pairing.ts';
 
@@ -64,6 +65,8 @@ export interface TriedRoute extends RouteTry {
   readonly key?: string;
   /** Left out when no setting names a database, and by old versions. */
   readonly namedDatabase?: number;
+  /** The policies that apply to an end and are not read. They change no `outcome`. */
+  readonly unreadPolicies?: readonly string[];
   readonly timing?: RouteTiming;
 }
 
@@ -108,6 +111,13 @@ export function unjudgedPart({ login, isMasterAssumed, isTlsAssumed }: RouteTry)
       'whether it asks the Sentinels for this master, which its settings do not name',
   ];
   return parts.filter(Boolean).join(', and ') || null;
+}
+
+/** Null unless a route that works for the observer may be closed to its client. */
+export function policyDoubt(route: TriedRoute): string | null {
+  return route.unreadPolicies && works(route)
+    ? `whether it may connect under ${firstFew(route.unreadPolicies, 3)}, whose rules are not read`
+    : null;
 }
 
 type WithDatabase = Pick<TriedRoute, 'namedDatabase'>;

@@ -1,4 +1,4 @@
-import { flag, number, object, oneOf, optional, orNull, text } from './nodes.ts';
+import { flag, list, number, object, oneOf, optional, orNull, text } from './nodes.ts';
 
 const states = ['writes', 'reads', 'broken', 'unknown'] as const;
 
@@ -19,6 +19,12 @@ export const routeResult = object('One address of Redis in the settings of a wor
   ),
   needsClusterClient: optional(
     flag('Whether its state holds only for a client that follows MOVED'),
+  ),
+  unreadPolicies: optional(
+    list(
+      text('Kind and name'),
+      'The policies that select an end and are not read; a state of writes or reads is then unknown',
+    ),
   ),
   before: oneOf(states, 'Its state before the first fault'),
   after: orNull(oneOf(states, 'Its worst state after a recovery; null: it was not tried again')),

@@ -36,6 +36,7 @@ export const exemptionBounds = {
   'route-untimed': 'Only its outage in that fault; the route is still tried after the recovery',
   'route-login':
     'Only its login, its rights, its use of TLS or its master name; the rest of its route is tried',
+  'route-policy': 'Only what the policy allows; the route is tried as if there were none',
   'stand-in-password':
     'Only whether its password is right; one from another place in a secret store is inconclusive',
 } as const satisfies Readonly<Record<string, string>>;

@@ -1,5 +1,6 @@
 import type { RouteResult } from '../../model/application/routes.ts';
 import { formatMs } from '../../model/duration.ts';
+import { firstFew } from '../../model/text/quantity.ts';
 import type { Section } from './section.ts';
 
 /** report.json has all rows. */
@@ -30,12 +31,17 @@ export function routeTable(routes: readonly RouteResult[]): Section {
   const timed = isTimed
     ? 'The outages are those of new connections, and of one that is kept without a timeout. The second is a lower bound, because a library may retry more slowly. '
     : '';
+  const policies = [...new Set(routes.flatMap(({ unreadPolicies = [] }) => unreadPolicies))];
+  const unread =
+    policies.length > 0
+      ? `A route is unknown under a policy whose rules are not read: ${firstFew(policies, 3)}. `
+      : '';
   const none = 'The manifests show no client of this Redis, so no route was tried.';
   return {
     id: 'routes',
     title: "Your clients' routes",
-    caption: `Each route before the first fault, and at its worst after a recovery. ${timed}${rest}`,
-    note: rows.length === 0 ? none : rest,
+    caption: `Each route before the first fault, and at its worst after a recovery. ${timed}${unread}${rest}`,
+    note: rows.length === 0 ? none : `${unread}${rest}`.trim(),
     heads: [
       'client',
       'setting',

@@ -12,6 +12,7 @@ import { mentionCount } from '../../source/routes/master-names.ts';
 import type { Address, Login, Route, Routing } from '../../source/routes/route.ts';
 import { mayOnlyWait } from '../../source/routes/route.ts';
 import { holdsPassword } from '../../source/routes/routing.ts';
+import { unreadPolicies } from '../../source/routes/unread-policies.ts';
 import { redisWord } from '../../source/select/object-facts.ts';
 import { likelyNumber } from '../../source/server/likely.ts';
 import type { Setup } from '../../source/setup.ts';
@@ -70,6 +71,7 @@ function planRoute(
         one.mode === route.mode &&
         one.addresses[0]?.service === addresses[0]?.service,
     );
+  const policies = unreadPolicies(routing, route).map(objectName);
   return {
     container: container.name,
     name: setting.label,
@@ -79,6 +81,7 @@ function planRoute(
     isPlain: route.mode === 'plain' && addresses.every(({ pod }) => pod === null),
     ...(setting.isInherited && { key: `${objectName(object)} ${path.at(-1)}` }),
     ...(route.namedDatabase !== undefined && { namedDatabase: route.namedDatabase }),
+    ...(policies.length > 0 && { unreadPolicies: policies }),
     followMs: Math.max(0, ...addresses.map((one) => followIntervalMs(routing.index, one))),
     tries: unknown
       ? [{ outcome: unknown.mayBeThisRedis ? 'unread' : 'elsewhere', text: unknown.reason }]

@@ -18,6 +18,9 @@ import {
 } from './pod-selectors.ts';
 import { podTexts } from './pod-texts.ts';
 
+/** The standard policy, and those of Cilium, Calico, Antrea, Istio and Linkerd. */
+export const policyKind = /(Network|Authorization)Policy$|^PeerAuthentication$/;
+
 /** The label selector by which an object applies to pods; null when it has none. */
 export function selectorOf(object: KubeObject): unknown {
   const spec = asMap(object.spec);
@@ -26,8 +29,8 @@ export function selectorOf(object: KubeObject): unknown {
   if (!isCustomResource(object)) {
     return object.kind === 'NetworkPolicy' ? (spec.podSelector ?? {}) : null;
   }
-  // The policies of Cilium, Antrea, Istio and Linkerd. Calico's expressions count as selecting all.
-  if (!/(Network|Authorization)Policy$|^PeerAuthentication$/.test(object.kind)) return null;
+  if (!policyKind.test(object.kind)) return null;
+  // Calico's expressions count as selecting all.
   return asMap(spec.endpointSelector ?? spec.podSelector ?? spec.selector);
 }
 

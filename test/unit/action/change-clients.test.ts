@@ -107,3 +107,24 @@ test('the summary says what the tries of routes could not judge', async () => {
   );
   expect(summary).toMatch(/not judged.*whether its ACL user may write/i);
 });
+
+const denial = (name: string) => ({
+  'deploy/policy.yaml': `{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: ${name}}, spec: {podSelector: {matchLabels: {app: web}}, policyTypes: [Egress]}}`,
+});
+
+test.each([
+  ['a new image', app(6379, 'web:2')],
+  ['a change to Redis', tuned],
+  ['a new name of the policy', denial('closed')],
+])('%s passes beside a client that the base blocks too', async (_, changes) => {
+  const base = { ...shop(6379), ...denial('deny') };
+  const { outcome } = await pullRequest(base, changes, { inputs: { 'fail-on': 'error' } });
+  expect(outcome).toBe('success');
+});
+
+test('a new policy that blocks a client fails, with one finding', async () => {
+  const { outcome, log } = await pullRequest(shop(6379), denial('deny'));
+  expect(outcome).toBe('failure');
+  expect(log).toContain('policy-blocks-client');
+  expect(log).not.toContain('client-blocked');
+});

@@ -281,13 +281,15 @@ describe('the answer', () => {
   test.each([
     [{ isMasterAssumed: true }, ['unjudged:Deployment/web'], []],
     [{ login: 'assumed' }, [], [green]],
+    [{ unreadPolicies: ['CiliumNetworkPolicy out'] }, [], [green]],
   ])(
     'a failed client whose new route has %j gets the objections %j',
     async (route, names, rollout) => {
       const subject = { kind: 'workload', name: 'Deployment/web' };
       const lost = findingOf({ id: 'routes-kept', verdict: 'fail', subjects: [subject] });
+      const type = route.unreadPolicies ? 'route-policy' : 'route-login';
       const notJudged = [
-        { type: 'route-login', check: 'routes-kept', subject, reason: '', bound: '', faultIds: [] },
+        { type, check: 'routes-kept', subject, reason: '', bound: '', faultIds: [] },
       ];
       const checks = [...green.checks, { ...lost, verdict: 'pass' }];
       const after = { ...green, checks, notJudged, clients: [client([route])] };

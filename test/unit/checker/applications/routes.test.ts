@@ -33,6 +33,7 @@ test.each([
 
 const uncertain = { counts: false };
 const db = (namedDatabase, outcome = 'master') => ({ namedDatabase, outcome });
+const underPolicy = (outcome) => ({ outcome, unreadPolicies: ['CiliumNetworkPolicy out'] });
 const excused = 'route-degraded route-excused';
 
 // biome-ignore format: one case in each line
@@ -58,6 +59,10 @@ test.each<[string, RouteSketch[], RouteSketch[], string, Partial<TriedClient>?]>
   ['a user without DEL', ['master'], [{ login: 'limited' }], 'pass route-login'],
   ['TLS that the settings do not show', ['master'], [{ isTlsAssumed: true }], 'pass route-login'],
   ['a hidden master name', ['master'], [{ isMasterAssumed: true }], 'pass route-login'],
+  ['an unread policy', [underPolicy('master')], [underPolicy('master')], 'pass route-policy'],
+  ['an unread policy on a deployed client', [underPolicy('master')], [underPolicy('master')], 'pass route-policy', { isDeployed: true }],
+  ['a fall under an unread policy', [underPolicy('master')], [underPolicy('replica')], 'fail'],
+  ['a fall beside a reader under an unread policy', ['master', underPolicy('replica')], ['replica', underPolicy('replica')], 'fail'],
   ['a tool that still reads', ['master'], ['replica'], 'pass', { isTool: true }],
   ['a tool that is cut off', ['master'], ['unreachable'], 'fail', { isTool: true }],
   ['an annotated client', ['master'], ['replica'], excused, { reason: 'only reads' }],
@@ -217,4 +222,28 @@ test('the table says that a route needs a cluster client', () => {
   const clients = [client([{ outcome: 'master', needsClusterClient: true }])];
   const { routes = [] } = around(clients, clients);
   expect(sectionMarkdown(routeTable(routes))).toMatch(/kv .*needs a cluster client.* writes/);
+});
+
+test.each([
+  ['master', 'master', 'unknown', 'pass'],
+  ['replica', 'replica', 'unknown', 'pass'],
+  ['master', 'refused', 'broken', 'fail'],
+])(
+  'under an unread policy, %s and then %s shows as %s, and gives %s',
+  (was, now, after, verdict) => {
+    const [before, later] = [[client([underPolicy(was)])], [client([underPolicy(now)])]];
+    const { findings, routes = [], notJudged } = around(before, later);
+    expect(routes).toMatchObject([{ before: 'unknown', after }]);
+    const text = resultText(reportOf({ verdict, checks: findings, routes, notJudged }), 'report');
+    expect(text.replaceAll(/\s+/g, ' ')).toContain('CiliumNetworkPolicy out');
+    expect(compared([tried(before)], [tried(later)]).finding?.verdict).toBe(verdict);
+  },
+);
+
+test('a pull request that only adds an unread policy keeps its routes', () => {
+  const head = [tried([client([underPolicy('master')])])];
+  expect(compared([tried([client(['master'])])], head)).toMatchObject({
+    finding: { verdict: 'pass' },
+    warnings: [],
+  });
 });
