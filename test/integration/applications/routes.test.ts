@@ -81,6 +81,26 @@ test('a Service that stays on the old master fails only its own client', nightly
   expect(redChecks(report)).toEqual(['routes-kept']);
 });
 
+test('a route under an unread policy is unknown, and still fails', nightly, async () => {
+  using workspace = openWorkspace();
+  const policy = `---
+{apiVersion: cilium.io/v2, kind: CiliumNetworkPolicy, metadata: {name: out}, spec: {endpointSelector: {matchLabels: {app: shop}}}}
+`;
+  const { report, rows, output } = await run(
+    workspace,
+    read('routes/master-service-stays-behind.yaml') +
+      app('shop', { REDIS_HOST: 'redis-master' }) +
+      app('web', { REDIS_SENTINEL_HOST: 'sentinel', REDIS_SENTINEL_MASTER: 'mymaster' }) +
+      policy,
+  );
+  expect(rows, output).toEqual(['Deployment/shop unknown unknown', 'Deployment/web writes writes']);
+  expect(report.routes?.[0]).toMatchObject({
+    unreadPolicies: ['CiliumNetworkPolicy out'],
+    outage: { ended: false },
+  });
+  expect(redChecks(report)).toEqual(['routes-kept']);
+});
+
 test('a Service that is empty until the old master returns fails its client', nightly, async () => {
   using workspace = openWorkspace();
   const ping = 'redis-cli, -h, redis-master-0.redis-master-pods, ping';
