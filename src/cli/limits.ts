@@ -100,7 +100,12 @@ export const warningLimits: LimitsById<keyof typeof warningCatalogue> = {
     'A few slow calls among many quick ones give no warning, because a starved host causes the same.',
   ],
   'config-not-loaded': [
-    'The warning needs `CONFIG GET`, and misses a server that loads another file than the mounted one. `--existing` does not look for it.',
+    'The warning needs `CONFIG GET`, and `--existing` does not look for it. A server that loads another file gets `setting-without-effect`.',
+  ],
+  'setting-without-effect': [
+    'The warning needs `CONFIG GET`; without it, the run notes that the settings were not judged. `--existing` does not look for it.',
+    'It compares no `replicaof` or `maxclients`, and of a path or a password only whether the server has one. It misses a setting whose value the server has anyway.',
+    'It misses a variable that holds a bare value, and one from a ConfigMap or Secret that another program gets too.',
   ],
   'snapshot-not-loaded': [
     "The warning needs `CONFIG GET`, `head` in the container, and the server's log from its start. `--existing --assert-only` does not look for it.",
@@ -128,6 +133,9 @@ const knownClients =
 
 /** The ids of lint rules have no type, so a test checks these keys. */
 export const ruleLimits: LimitsById<string> = {
+  'setting-without-effect': [
+    'The rule needs the whole start in the manifests, and knows only common directives. It leaves Sentinels, values from a Secret, and a file beside the loaded one to a run.',
+  ],
   'claim-not-writable': [
     'Only a real storage class confirms it, because any user may write to a claim on kind and embedded.',
     'The rule needs a `runAsUser`, so it misses an image that drops root by itself. For `redis:8`, the rule `entrypoint-skips-chown` finds that.',

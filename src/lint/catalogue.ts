@@ -27,6 +27,7 @@ import { sentinelRules } from './rules/sentinel.ts';
 import { sharedFolderRule } from './rules/shared-folder.ts';
 import { startRules } from './rules/start.ts';
 import { storageRules } from './rules/storage.ts';
+import { noEffectRule } from './rules/supplied-settings.ts';
 import { upgradeRules } from './rules/upgrade.ts';
 
 /** The rules that look at one server at a time. */
@@ -54,6 +55,7 @@ export const serverRules: readonly LintRule[] = [
   ...readinessRules,
   ...podIdentityRules,
   crashRule,
+  noEffectRule,
   ...upgradeRules,
 ];
 

@@ -20,7 +20,12 @@ export function fixWriter(
 ): (rule: LintRule, problem: Problem, server: Subject) => OwnFix {
   const setupOf = setupReader(subjects);
   return ({ id, fix: general }, problem, subject) => {
-    const { remedy = general.remedy ?? null, snippet, message: reason } = problem;
+    const {
+      remedy = general.remedy ?? null,
+      summary = general.summary,
+      snippet,
+      message: reason,
+    } = problem;
     const setup = setupOf(subject);
     const own =
       typeof problem.correction === 'function'
@@ -28,7 +33,7 @@ export function fixWriter(
         : problem.correction;
     const correction = own ?? (setup && remedy?.write(setup)) ?? null;
     const [workload, title] = [subject.workload.metadata.name, remedy?.title ?? general.summary];
-    const fix = tailorFix({ ...general, remedy }, setup, correction);
+    const fix = tailorFix({ ...general, summary, remedy }, setup, correction);
     const ownText = snippet && { snippet: withCautions(snippet, correction ? [correction] : []) };
     return {
       fix: snippet === undefined ? fix : { summary: fix.summary, ...ownText },

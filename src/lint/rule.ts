@@ -17,6 +17,8 @@ export interface Problem {
   readonly message: string;
   /** Replaces the rule's `confirm`, where the flags depend on the server. */
   readonly confirm?: string;
+  /** Replaces the summary of the rule's fix. */
+  readonly summary?: string;
   /** Text for a change that no edits can show, such as a command to run; null for none. */
   readonly snippet?: Snippet | null;
   /** The rule's remedy does not fit what was found. */

@@ -5,7 +5,7 @@ import { hasLabels, serviceLabels } from '../model/kube/label-selector.ts';
 import { singleServer } from '../source/parts/data-loss.ts';
 import { monitoredHosts, serviceHosts } from '../source/server/monitored-services.ts';
 import { namespacesIn, type Server, serversOf, settingValue } from '../source/server/server.ts';
-import { plainValues } from '../source/server/texts.ts';
+import { changedAtRunTime, plainValues, searchableText } from '../source/server/texts.ts';
 
 /** A server with its relations to the other objects, which rules look up in constant time. */
 export interface Subject extends Server {
@@ -56,9 +56,7 @@ export function subjectsOf(
     const subjects: Subject[] = [];
     const namespace = { ...namespaceWith(own, others, text, clusterWide), servers: subjects };
     // A Job or another workload may change a setting of any server in its namespace.
-    const changed = new Set(
-      text.match(runtimeChange)?.flatMap((line) => line.toLowerCase().split(/[^a-z-]+/)),
-    );
+    const changed = changedAtRunTime(text);
     for (const server of own) {
       subjects.push({
         ...server,
@@ -77,16 +75,6 @@ export function subjectsOf(
     linkSentinels(subjects);
     return subjects;
   });
-}
-
-const runtimeChange = /\b(?:config|sentinel)\W{1,3}set\b(?:\W{1,5}[\w-]+){1,2}/gi;
-
-/** What the ConfigMaps and the workloads say, without the comments of the ConfigMaps. */
-function searchableText(objects: readonly KubeObject[]): string {
-  return objects
-    .flatMap(({ data, spec }) => [...Object.values(asMap(data)), JSON.stringify(spec)])
-    .join('\n')
-    .replaceAll(/^[ \t]*#.*$/gm, '');
 }
 
 function accountsOf({ subjects }: KubeObject): readonly string[] {

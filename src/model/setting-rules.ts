@@ -2,6 +2,8 @@ import type { Fix } from './verdict/fix.ts';
 import type { SentinelView } from './view.ts';
 
 export const crashRuleId = 'crash-loses-data';
+/** Both a lint rule and a run's warning. */
+export const noEffectRuleId = 'setting-without-effect';
 
 /** The lint rules that a run also applies to the settings that its servers report. */
 export const settingRuleIds = [

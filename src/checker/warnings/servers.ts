@@ -1,5 +1,6 @@
 import { formatMs } from '../../model/duration.ts';
 import type { CommandTimes } from '../../model/event/profile.ts';
+import { type MissedSetting, type ServerSettings, supplyText } from '../../model/event/settings.ts';
 import { quantity } from '../../model/text/quantity.ts';
 import { shell } from '../../model/verdict/fix.ts';
 import { isSlowByItself } from '../../redis/slow-commands.ts';
@@ -118,8 +119,31 @@ function failedPersistence({ events }: Run): readonly Occurrence[] {
     );
 }
 
-function unloadedConfigs({ events }: Run): readonly Occurrence[] {
-  return (ofKind(events, 'server-settings').at(-1)?.servers ?? []).flatMap(({ pod, unloaded }) => {
+function lastSettings({ events }: Run): readonly ServerSettings[] {
+  return ofKind(events, 'server-settings').at(-1)?.servers ?? [];
+}
+
+function missedText({ name, by, place: { object, file, line } }: MissedSetting): string {
+  const where = file === undefined || line === undefined ? object : `${file}:${line}`;
+  return `${where}: ${name} in ${supplyText(by)} did not arrive`;
+}
+
+function missedSettings(run: Run): readonly Occurrence[] {
+  return lastSettings(run).flatMap(({ pod, missed = [], unloaded }) => {
+    const lost = missed.filter(({ by }) => by.name !== unloaded?.path);
+    if (!lost[0]) return [];
+    const texts = [...new Set(lost.map(({ by }) => supplyText(by)))].join(' and ');
+    return {
+      subject: pod,
+      message: `Settings in ${texts} did not reach the server, so the run tested it without them`,
+      evidence: lost.map(missedText),
+      place: lost[0].place,
+    };
+  });
+}
+
+function unloadedConfigs(run: Run): readonly Occurrence[] {
+  return lastSettings(run).flatMap(({ pod, missed = [], unloaded }) => {
     if (unloaded === undefined) return [];
     const problem = unloaded.isUnmounted
       ? `No container mounts the volume with the configuration file ${unloaded.path}`
@@ -129,6 +153,9 @@ function unloadedConfigs({ events }: Run): readonly Occurrence[] {
       message: `${problem}, so the run tested the server without its settings`,
       evidence: [
         `${pod} ${unloaded.isUnmounted ? '' : 'reports no configuration file, and '}differs in ${unloaded.names.join(', ')}`,
+        ...missed
+          .filter(({ by, place }) => by.name === unloaded.path && place.line)
+          .map(missedText),
       ],
       place: unloaded.place,
     };
@@ -210,5 +237,13 @@ export const serverWarnings = {
     summary: 'a server started without a configuration file among its pod’s volumes',
     detect: unloadedConfigs,
     fix: { summary: "Mount the file, and pass its path as the server's first argument", at: [] },
+  },
+  'setting-without-effect': {
+    summary: 'a server does not have a setting that a variable, an argument or a file supplies',
+    detect: missedSettings,
+    fix: {
+      summary: 'Pass these settings to the server in its start command, or remove them',
+      at: [],
+    },
   },
 } satisfies Record<string, WarningEntry>;

@@ -1,9 +1,12 @@
 import { largestShareOfEmptyMib } from '../../expectations/capacity.ts';
 import { below } from '../../kube/resolved/origin.ts';
+import { supplyText } from '../../model/event/settings.ts';
 import { asList, asMap } from '../../model/json-value.ts';
+import { configBytes } from '../../model/server-facts.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { maxmemoryBytes, memoryLimitBytes } from '../../source/server/facts.ts';
+import { isInStart, suppliesOf } from '../../source/server/supplied.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
 import { persists } from './storage.ts';
@@ -85,11 +88,15 @@ export const capacityRules: readonly LintRule[] = [
     check(server) {
       const limit = limitBytes(server);
       if (limit === 0 || maxmemoryBytes(server) !== 0) return null;
-      return {
-        origin: originOf(server, 'maxmemory'),
-        confirm: filledTo(limit, server),
-        message: `at its limit of ${formatBytes(limit)} the server is OOM-killed, instead of evicting keys or refusing writes`,
-      };
+      const confirm = filledTo(limit, server);
+      const message = `at its limit of ${formatBytes(limit)} the server is OOM-killed, instead of evicting keys or refusing writes`;
+      for (const supply of suppliesOf(server, server.namespace)) {
+        const given = supply.settings.findLast(({ name }) => name === 'maxmemory');
+        if (!given || !configBytes(given.words[0] ?? '') || isInStart(given, server)) continue;
+        const summary = `Make the maxmemory in ${supplyText(supply)} reach the server`;
+        return { origin: given.origin, confirm, message, summary, remedy: null };
+      }
+      return { origin: originOf(server, 'maxmemory'), confirm, message };
     },
   },
   {

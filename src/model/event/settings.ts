@@ -50,12 +50,33 @@ export interface ServerSettings {
     readonly names: readonly string[];
     readonly place: Place;
   };
+  /** Each supplied setting that did not arrive. Its value is left out, because that may be secret. */
+  readonly missed?: readonly MissedSetting[];
+  /** The files, variables and arguments of which the server's answers do not show whether they arrived. */
+  readonly undecided?: readonly string[];
   /** By the words of the directive: `maxmemory`, `sentinel failover-timeout mymaster`. */
   readonly settings: Readonly<Record<string, string>>;
   /**
    * Why some or all of the settings are missing. `isRefused` is false if the server did not answer.
    */
   readonly unread?: { readonly answer: string; readonly isRefused: boolean };
+}
+
+export interface MissedSetting {
+  readonly name: string;
+  readonly by: Supplier;
+  readonly place: Place;
+}
+
+/** A text that supplies settings. */
+export interface Supplier {
+  readonly kind: 'file' | 'unmounted-file' | 'variable' | 'arguments';
+  /** The file's path, the variable's name, or for arguments the container's name. */
+  readonly name: string;
+}
+
+export function supplyText({ kind, name }: Supplier): string {
+  return `the ${kind === 'arguments' ? 'arguments of container' : kind.replace('-', ' ')} ${name}`;
 }
 
 /**

@@ -105,14 +105,13 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
   };
 
   function add(words: readonly string[], origin: Origin, isSure: boolean, isVerbatim = false) {
-    const length = words[0]?.toLowerCase() === 'sentinel' ? 2 : 1;
-    const name = canonical(words.slice(0, length).join(' '));
+    const { name, words: given } = directiveIn(words);
     if (name === 'include') read(words[1] ?? '', isSure);
     else if (isComputed(name)) blind();
     else if (!isSure) mention(name, origin);
     else {
-      const values = words.slice(length).map((word) => (isComputed(word) ? null : word));
-      const isPodAddress = words[length] === podAddress;
+      const values = given.map((word) => (isComputed(word) ? null : word));
+      const isPodAddress = given[0] === podAddress;
       directives.push({ name, words: values, origin, isVerbatim, isPodAddress });
     }
   }
@@ -205,16 +204,7 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
     originAt: (index: number) => Origin,
     isVerbatim = false,
   ) {
-    const flags: { words: string[]; origin: Origin }[] = [];
-    for (const [index, word] of given.entries()) {
-      const origin = originAt(index);
-      const last = flags.at(-1)?.words;
-      if (word.startsWith('--')) flags.push({ words: wordsOf(word.slice(2)), origin });
-      // A variable that is not a flag's first value may hold further flags.
-      else if (word === computed && last?.length !== 1) flags.push({ words: [word], origin });
-      else last?.push(word);
-    }
-    for (const { words, origin } of flags)
+    for (const { words, origin } of flagsIn(given, originAt))
       if (words.join() !== 'sentinel') add(words, origin, true, isVerbatim);
   }
 
@@ -283,6 +273,29 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
       return directive ? { state: 'set', ...directive } : { state: 'default' };
     },
   };
+}
+
+/** Splits a line's words into the directive's name and its values. */
+export function directiveIn(words: readonly string[]): { name: string; words: readonly string[] } {
+  const length = words[0]?.toLowerCase() === 'sentinel' ? 2 : 1;
+  return { name: canonical(words.slice(0, length).join(' ')), words: words.slice(length) };
+}
+
+/** The words of each flag among a server's arguments, without the dashes. */
+export function flagsIn(
+  given: readonly string[],
+  originAt: (index: number) => Origin,
+): readonly { words: readonly string[]; origin: Origin }[] {
+  const flags: { words: string[]; origin: Origin }[] = [];
+  for (const [index, word] of given.entries()) {
+    const origin = originAt(index);
+    const last = flags.at(-1)?.words;
+    if (word.startsWith('--')) flags.push({ words: wordsOf(word.slice(2)), origin });
+    // A variable that is not a flag's first value may hold further flags.
+    else if (word === computed && last?.length !== 1) flags.push({ words: [word], origin });
+    else last?.push(word);
+  }
+  return flags;
 }
 
 /** Whether Valkey's entry point runs, which appends VALKEY_EXTRA_FLAGS to the arguments. */

@@ -4,7 +4,7 @@ import type { DeclaredContainer } from '../../kube/resolved/containers.ts';
 import type { MountedFile } from '../../kube/resolved/files.ts';
 import { type Container, containersOf } from '../../kube/resolved/pod.ts';
 import { isPlain, revealedText, textOf } from '../../kube/resolved/value.ts';
-import { asList } from '../../model/json-value.ts';
+import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { textsIn } from '../select/object-facts.ts';
 import { isCommonDirective } from './directive-names.ts';
@@ -39,6 +39,23 @@ export function unmountedConfigs(pod: readonly Container[]): ReadonlyMap<string,
     [...(pod[0]?.unmounted ?? [])]
       .filter(([, { text }]) => isConfig(text) && !isScript(text) && !mounted.includes(text))
       .map(([path, file]) => [path.slice(1), file]),
+  );
+}
+
+const runtimeChange = /\b(?:config|sentinel)\W{1,3}set\b(?:\W{1,5}[\w-]+){1,2}/gi;
+
+/** What the ConfigMaps and the workloads say, without the comments of the ConfigMaps. */
+export function searchableText(objects: readonly KubeObject[]): string {
+  return objects
+    .flatMap(({ data, spec }) => [...Object.values(asMap(data)), JSON.stringify(spec)])
+    .join('\n')
+    .replaceAll(/^[ \t]*#.*$/gm, '');
+}
+
+/** The words after each CONFIG SET and SENTINEL SET, among which are the settings' names. */
+export function changedAtRunTime(text: string): ReadonlySet<string> {
+  return new Set(
+    text.match(runtimeChange)?.flatMap((line) => line.toLowerCase().split(/[^a-z-]+/)),
   );
 }
 

@@ -582,6 +582,10 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
       { ...watched(), pod: askingInit, conf: ['save ""'] },
     ],
   },
+  'setting-without-effect': {
+    wrong: [{ container: { env: [{ name: 'TUNING', value: '--maxmemory 1gb' }] } }],
+    right: [{}, { container: { env: [{ name: 'TUNING', value: '--max-old-space-size 64' }] } }],
+  },
 };
 
 const found = (parts: Parts, id: string) =>

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { lintObjects } from '../../../src/lint/findings.ts';
 import { lintText } from '../../../src/lint/text.ts';
-import { withUnloadedConfig } from '../../../src/run/evidence/unloaded-config.ts';
+import { withMissedSettings } from '../../../src/run/evidence/missed-settings.ts';
 import { serversOf } from '../../../src/source/server/server.ts';
 import { mounts, objectsWith } from './build.ts';
 
@@ -37,7 +37,7 @@ test.each([
       configFile: '/etc/redis.conf',
       settings: { appendonly: 'no' },
     };
-    const { unloaded } = withUnloadedConfig(reported, serversOf(objects));
+    const { unloaded } = withMissedSettings(reported, { objects, servers: serversOf(objects) });
     expect(unloaded?.path).toBe(isNamed ? 'conf/redis.conf' : undefined);
   },
 );

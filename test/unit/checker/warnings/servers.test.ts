@@ -4,7 +4,7 @@ import type { EventBody } from '../../../../src/model/event.ts';
 import type { NodeView } from '../../../../src/model/view.ts';
 import { parseClusterNodes } from '../../../../src/redis/cluster-nodes.ts';
 import { commandTimes } from '../../../../src/redis/slow-commands.ts';
-import { withUnloadedConfig } from '../../../../src/run/evidence/unloaded-config.ts';
+import { withMissedSettings } from '../../../../src/run/evidence/missed-settings.ts';
 import { serversOf } from '../../../../src/source/server/server.ts';
 import { object, store } from '../../source/select/objects.ts';
 import { profile } from '../profile/build-profile.ts';
@@ -145,7 +145,7 @@ describe('a mounted file', () => {
     return said({
       kind: 'server-settings',
       stage: 'installed',
-      servers: [withUnloadedConfig(reported, declared)],
+      servers: [withMissedSettings(reported, { objects: [], servers: declared })],
     });
   }
 

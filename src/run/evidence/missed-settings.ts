@@ -1,0 +1,142 @@
+/** Compares the settings that the manifests supply with what a running server reports. */
+
+import { ignoreEntries } from '../../kube/ignore-annotation.ts';
+import { operatorOwner } from '../../kube/owned-workloads.ts';
+import { placeOf } from '../../kube/place.ts';
+import { revealedText } from '../../kube/resolved/value.ts';
+import { type ServerSettings, secretValues, supplyText } from '../../model/event/settings.ts';
+import { configBytes } from '../../model/server-facts.ts';
+import { noEffectRuleId } from '../../model/setting-rules.ts';
+import type { Server } from '../../source/server/server.ts';
+import { canonical } from '../../source/server/settings.ts';
+import {
+  hasCommonDirective,
+  type SuppliedSetting,
+  type Supply,
+  type Surroundings,
+  suppliesOf,
+} from '../../source/server/supplied.ts';
+import { changedAtRunTime, searchableText } from '../../source/server/texts.ts';
+
+/** Adds the supplied settings that did not arrive, and the texts of which the server cannot tell. */
+export function withMissedSettings(reported: ServerSettings, around: Surroundings): ServerSettings {
+  const kind = reported.role === 'sentinel' ? 'sentinel' : 'data';
+  const server = around.servers.find(
+    (one) => one.kind === kind && one.workload.metadata.name === reported.workload,
+  );
+  if (server === undefined) return reported;
+  const supplies = suppliesOf(server, around, revealedText).filter(
+    ({ origin }) =>
+      ![origin.object, server.workload]
+        .flatMap(ignoreEntries)
+        .some(({ id }) => id === noEffectRuleId),
+  );
+  const judged = supplies.map((supply) => ({
+    supply,
+    lost: lostOf(supply, server, reported, around),
+  }));
+  const missed = judged.flatMap(({ supply, lost }) =>
+    (lost ?? []).map(({ name, origin: { object, path, line } }) => ({
+      name,
+      by: { kind: supply.kind, name: supply.name },
+      place: placeOf(object, path, line),
+    })),
+  );
+  const undecided = judged
+    .filter(({ supply, lost }) => lost === null && hasCommonDirective(supply))
+    .map(({ supply }) => supplyText(supply));
+  const file = judged.find(
+    ({ supply, lost }) =>
+      lost?.length &&
+      (supply.kind === 'unmounted-file' || (supply.kind === 'file' && !reported.configFile)),
+  );
+  return {
+    ...reported,
+    ...(missed.length > 0 && { missed }),
+    ...(undecided.length > 0 && { undecided }),
+    ...(file && {
+      unloaded: {
+        path: file.supply.name,
+        names: file.lost?.map(({ name }) => name) ?? [],
+        place: placeOf(file.supply.origin.object, file.supply.origin.path),
+        ...(file.supply.kind === 'unmounted-file' && { isUnmounted: true }),
+      },
+    }),
+  };
+}
+
+export function notJudgedNotes(servers: readonly ServerSettings[]): readonly string[] {
+  const notes = servers.flatMap(({ workload, undecided, unread }) => {
+    const why = unread
+      ? 'the server did not answer CONFIG GET with its settings'
+      : 'some differ, which a script of the image or an operator may do on purpose';
+    return undecided
+      ? `whether ${workload} got the settings in ${undecided.join(' and ')} was not judged: ${why}`
+      : [];
+  });
+  return [...new Set(notes)];
+}
+
+/** The settings of a text that differ on the server, with nothing to explain that; null if not judged. */
+function lostOf(
+  supply: Supply,
+  server: Server,
+  { settings, configFile, unread }: ServerSettings,
+  { objects }: Surroundings,
+): readonly SuppliedSetting[] | null {
+  const { kind, isUnread } = supply;
+  if (kind === 'file' && configFile === supply.name) return [];
+  if (unread) return null;
+  const values = new Map(Object.entries(settings).map(([name, value]) => [canonical(name), value]));
+  // A Sentinel reports a master's setting under that master's name.
+  const known = supply.settings.flatMap((one) => {
+    const ofMaster = values.get(canonical(`${one.name} ${one.words[0]}`));
+    const value = ofMaster ?? values.get(one.name);
+    const words = one.words.slice(ofMaster === undefined ? 0 : 1);
+    return value === undefined ? [] : { ...one, differs: differs(one.name, words, value) };
+  });
+  // Other programs have a --port and a --timeout too.
+  const isForRedis = kind.endsWith('file') || isUnread || hasCommonDirective(supply);
+  if (!isForRedis || known.length * 2 <= supply.settings.length) return [];
+  const last = [...new Map(known.map((one) => [one.name, one])).values()];
+  const differing = last.filter((one) => one.differs);
+  if (differing.length === 0 || kind === 'unmounted-file') return differing;
+  const changed = changedAtRunTime(searchableText(objects));
+  const lost = differing.filter(
+    (one) =>
+      !changed.has(one.name.replace('sentinel ', '')) &&
+      ((isUnread && kind !== 'file') || !isOverridden(one, server)),
+  );
+  if (lost.length === 0 || isUnread || (kind === 'file' && configFile === null)) return lost;
+  // A hidden start may have loaded the file and changed a few lines. An operator may change any.
+  const mayBeLoaded = kind === 'file' && lost.length * 2 <= last.length;
+  return mayBeLoaded || operatorOwner(server.workload) ? null : lost;
+}
+
+/** Whether a flag, another file or a script gives the setting another value. */
+function isOverridden({ name, words }: SuppliedSetting, server: Server): boolean {
+  const setting = server.setting(name);
+  if (setting.state === 'set') return setting.words.join() !== words.join();
+  return setting.state === 'hidden' && setting.origin !== null;
+}
+
+/** A failover changes replicaof, and Redis lowers maxclients to fit the limit of open files. */
+const changedByServer = /^(replicaof|maxclients|sentinel monitor)$/;
+
+function differs(name: string, words: readonly string[], reported: string): boolean {
+  const supplied = words.join(' ');
+  const hidden: readonly string[] = Object.values(secretValues);
+  // A script may fill in a variable or a placeholder.
+  if (changedByServer.test(name) || /[$%{<]/.test(supplied) || hidden.includes(reported))
+    return false;
+  if (supplied === '' || reported === '') return supplied !== reported;
+  // The server resolves paths, and has its own spelling of fractions and of event classes.
+  if (/[./]/.test(supplied) || name === 'notify-keyspace-events') return false;
+  // One line gives only a part of a list such as `save`.
+  return !normalForm(reported).includes(normalForm(supplied));
+}
+
+function normalForm(value: string): string {
+  const words = canonical(value).trim().split(/\s+/);
+  return ` ${words.map((word) => configBytes(word) ?? word).join(' ')} `;
+}
