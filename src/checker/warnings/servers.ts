@@ -2,7 +2,7 @@ import { formatMs } from '../../model/duration.ts';
 import type { CommandTimes } from '../../model/event/profile.ts';
 import { type MissedSetting, type ServerSettings, supplyText } from '../../model/event/settings.ts';
 import { quantity } from '../../model/text/quantity.ts';
-import { shell } from '../../model/verdict/fix.ts';
+import { type Place, shell } from '../../model/verdict/fix.ts';
 import { isSlowByItself } from '../../redis/slow-commands.ts';
 import { type OpenSlot, openSlots } from '../../topology/open-slots.ts';
 import { atSetting } from '../fixes/advice.ts';
@@ -123,9 +123,12 @@ function lastSettings({ events }: Run): readonly ServerSettings[] {
   return ofKind(events, 'server-settings').at(-1)?.servers ?? [];
 }
 
-function missedText({ name, by, place: { object, file, line } }: MissedSetting): string {
-  const where = file === undefined || line === undefined ? object : `${file}:${line}`;
-  return `${where}: ${name} in ${supplyText(by)} did not arrive`;
+function placeText({ object, file, line }: Place): string {
+  return file === undefined || line === undefined ? object : `${file}:${line}`;
+}
+
+function missedText({ name, by, place }: MissedSetting): string {
+  return `${placeText(place)}: ${name} in ${supplyText(by)} did not arrive`;
 }
 
 function missedSettings(run: Run): readonly Occurrence[] {
@@ -135,7 +138,7 @@ function missedSettings(run: Run): readonly Occurrence[] {
     const texts = [...new Set(lost.map(({ by }) => supplyText(by)))].join(' and ');
     return {
       subject: pod,
-      message: `Settings in ${texts} did not reach the server, so the run tested it without them`,
+      message: `Settings in ${texts} (${placeText(lost[0].place)}) did not reach the server, so the run tested it without them`,
       evidence: lost.map(missedText),
       place: lost[0].place,
     };

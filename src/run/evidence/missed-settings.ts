@@ -31,9 +31,10 @@ export function withMissedSettings(reported: ServerSettings, around: Surrounding
         .flatMap(ignoreEntries)
         .some(({ id }) => id === noEffectRuleId),
   );
+  const files = supplies.filter((one) => one.kind === 'file' && hasCommonDirective(one));
   const judged = supplies.map((supply) => ({
     supply,
-    lost: lostOf(supply, server, reported, around),
+    lost: lostOf(supply, server, reported, around, files.length > 1),
   }));
   const missed = judged.flatMap(({ supply, lost }) =>
     (lost ?? []).map(({ name, origin: { object, path, line } }) => ({
@@ -83,6 +84,7 @@ function lostOf(
   server: Server,
   { settings, configFile, unread }: ServerSettings,
   { objects }: Surroundings,
+  hasChoice: boolean,
 ): readonly SuppliedSetting[] | null {
   const { kind, isUnread } = supply;
   if (kind === 'file' && configFile === supply.name) return [];
@@ -108,8 +110,8 @@ function lostOf(
       ((isUnread && kind !== 'file') || !isOverridden(one, server)),
   );
   if (lost.length === 0 || isUnread || (kind === 'file' && configFile === null)) return lost;
-  // A hidden start may have loaded the file and changed a few lines. An operator may change any.
-  const mayBeLoaded = kind === 'file' && lost.length * 2 <= last.length;
+  // A hidden start may choose among files by role, or change a few lines. An operator may change any.
+  const mayBeLoaded = kind === 'file' && (hasChoice || lost.length * 2 <= last.length);
   return mayBeLoaded || operatorOwner(server.workload) ? null : lost;
 }
 

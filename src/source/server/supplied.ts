@@ -71,9 +71,12 @@ function inFiles(server: Server, { servers }: Surroundings): readonly Supply[] {
   const named = namedFiles(container, containers).map(({ origin }) => origin);
   return [...unmounted, ...container.files].flatMap(([path, { text, origin }]) => {
     if (isSentinelConfig.test(text) !== (kind === 'sentinel')) return [];
+    // Each mount of a file has an origin of its own.
+    const isThis = ({ object, path }: Origin) =>
+      object === origin.object && path[1] === origin.path[1];
     // One ConfigMap often has the files of both the master and the replicas.
     const readers = server.settings.file === null ? [server] : servers;
-    if (readers.some(({ settings }) => settings.sources.includes(origin))) return [];
+    if (readers.some(({ settings }) => settings.sources.some(isThis))) return [];
     // A script of the image may use the file as a template, and change any setting.
     if (!start.isComplete && start.steps.some(({ words }) => words.includes(path))) return [];
     return {
@@ -81,7 +84,7 @@ function inFiles(server: Server, { servers }: Surroundings): readonly Supply[] {
       name: path,
       origin,
       settings: linesOf(text, (line) => linesBelow(origin, line)),
-      isUnread: unmounted.has(path) || (isWhollyShown(server) && !named.includes(origin)),
+      isUnread: unmounted.has(path) || (isWhollyShown(server) && !named.some(isThis)),
     };
   });
 }

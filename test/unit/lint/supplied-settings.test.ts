@@ -6,7 +6,7 @@ import type { ServerSettings } from '../../../src/model/event/settings.ts';
 import { notJudgedNotes, withMissedSettings } from '../../../src/run/evidence/missed-settings.ts';
 import { serversOf } from '../../../src/source/server/server.ts';
 import { at } from '../checker/small-index.ts';
-import { objectsWith, type Parts, shell } from './build.ts';
+import { mounts, objectsWith, type Parts, shell } from './build.ts';
 
 const id = 'setting-without-effect';
 const defaults = {
@@ -175,6 +175,20 @@ describe('a mounted file', () => {
     const server = compared({ files, container: hiddenStart });
     expect(server.missed).toBeUndefined();
     expect(notJudgedNotes([server]).join()).toContain('/conf/extra.conf was not judged');
+  });
+
+  test('of a hidden start is named if most settings differ and the start has no other', () => {
+    const only = { 'extra.conf': 'maxmemory 100mb' };
+    const roles = { ...only, 'master.conf': 'appendonly no' };
+    expect(missed({ files: only, container: hiddenStart })).toEqual([
+      '/conf/extra.conf: maxmemory',
+    ]);
+    expect(missed({ files: roles, container: hiddenStart })).toEqual([]);
+  });
+
+  test('is loaded although it is also mounted at a second path', () => {
+    const volumeMounts = [...mounts, { name: 'conf', mountPath: '/health' }];
+    expect(missed({ conf: ['maxmemory 100mb'], container: { volumeMounts } })).toEqual([]);
   });
 
   test("is compared with a Sentinel's settings of that master", () => {
