@@ -1,6 +1,7 @@
 import type { EventLines } from '../model/application/event-lines/event-lines.ts';
 import type { RouteResult } from '../model/application/routes.ts';
 import type { WorkloadResult } from '../model/application/workload.ts';
+import { unjudgedSettingsOf } from '../model/event/settings.ts';
 import type { FaultRecord } from '../model/fault.ts';
 import { firstAttemptOf } from '../model/fault-step.ts';
 import type {
@@ -93,6 +94,8 @@ export interface Evaluation {
   readonly projection?: Projection;
   /** What the provider cannot show and this set-up depends on; left out when there is nothing. */
   readonly untested?: readonly string[];
+  /** The supplied settings of which the servers do not show whether they arrived. */
+  readonly unjudgedSettings?: readonly string[];
   readonly confinement?: NonNullable<Report['confinement']>;
   /** Says that default failovers were not injected, and why; absent when all were. */
   readonly leftOut?: string;
@@ -188,6 +191,8 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   });
   const projection = project(run);
   const untested = embeddedGaps(run);
+  const settings = run.events.findLast((event) => event.kind === 'server-settings');
+  const unjudgedSettings = unjudgedSettingsOf(settings?.servers ?? []);
   const confinement = confinementOf(run);
   const left = leftovers(run);
   const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
@@ -233,6 +238,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     ...(lines && { eventLines: lines.results }),
     ...(projection && { projection }),
     ...(untested.length > 0 && { untested }),
+    ...(unjudgedSettings.length > 0 && { unjudgedSettings }),
     ...(confinement && { confinement }),
     ...(leftOut !== null && { leftOut }),
     ...(left.length > 0 && { leftovers: left }),

@@ -47,6 +47,7 @@ export function buildReport(input: ReportInput): Report {
     ...(evaluation.projection && { projection: evaluation.projection }),
     ...(evaluation.confinement && { confinement: evaluation.confinement }),
     ...(evaluation.untested && { untested: evaluation.untested }),
+    ...(evaluation.unjudgedSettings && { unjudgedSettings: evaluation.unjudgedSettings }),
     ...(evaluation.outsideMasters && { outsideMasters: evaluation.outsideMasters }),
     ...(evaluation.leftOut && { leftOut: evaluation.leftOut }),
     ...(evaluation.leftovers && { leftovers: evaluation.leftovers }),

@@ -75,6 +75,19 @@ export interface Supplier {
   readonly name: string;
 }
 
+/** One sentence for each workload whose answers do not show whether its settings arrived. */
+export function unjudgedSettingsOf(servers: readonly ServerSettings[]): readonly string[] {
+  const notes = servers.flatMap(({ workload, undecided, unread }) => {
+    const why = unread
+      ? 'the server did not answer CONFIG GET with its settings'
+      : 'some differ, which a script of the image or an operator may do on purpose';
+    return undecided
+      ? `whether ${workload} got the settings in ${undecided.join(' and ')} was not judged: ${why}`
+      : [];
+  });
+  return [...new Set(notes)];
+}
+
 export function supplyText({ kind, name }: Supplier): string {
   return `the ${kind === 'arguments' ? 'arguments of container' : kind.replace('-', ' ')} ${name}`;
 }

@@ -339,6 +339,12 @@ export const report = object(
         ),
       }),
     ),
+    unjudgedSettings: optional(
+      list(
+        text('One sentence'),
+        'The supplied settings of which the servers do not show whether they arrived',
+      ),
+    ),
     outsideMasters: optional(
       list(text('HOST:PORT'), 'The masters outside the test cluster to which the set-up connected'),
     ),

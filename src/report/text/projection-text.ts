@@ -73,15 +73,17 @@ export function beyondTheRun({
   projection,
   untested = [],
   leftOut,
+  unjudgedSettings = [],
   confinement,
   environment,
   verdict,
   plan,
   faults = [],
-}: Pick<Report, 'projection' | 'untested' | 'leftOut' | 'confinement'> &
+}: Pick<Report, 'projection' | 'untested' | 'leftOut' | 'unjudgedSettings' | 'confinement'> &
   Partial<Pick<Report, 'environment' | 'verdict' | 'faults' | 'plan'>>): readonly NoteSection[] {
   return [
     { title: 'Left out', lines: leftOut === undefined ? [] : [leftOut] },
+    { title: 'Settings', lines: unjudgedSettings },
     { title: 'Return after the kill', lines: returnLines(faults) },
     {
       title: 'Connections that provider.confine refused',

@@ -66,18 +66,6 @@ export function withMissedSettings(reported: ServerSettings, around: Surrounding
   };
 }
 
-export function notJudgedNotes(servers: readonly ServerSettings[]): readonly string[] {
-  const notes = servers.flatMap(({ workload, undecided, unread }) => {
-    const why = unread
-      ? 'the server did not answer CONFIG GET with its settings'
-      : 'some differ, which a script of the image or an operator may do on purpose';
-    return undecided
-      ? `whether ${workload} got the settings in ${undecided.join(' and ')} was not judged: ${why}`
-      : [];
-  });
-  return [...new Set(notes)];
-}
-
 /** The settings of a text that differ on the server, with nothing to explain that; null if not judged. */
 function lostOf(
   supply: Supply,

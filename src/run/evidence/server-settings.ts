@@ -7,7 +7,7 @@ import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { serversUnderTest } from '../../source/places.ts';
 import type { TopologyContext } from '../context.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
-import { notJudgedNotes, withMissedSettings } from './missed-settings.ts';
+import { withMissedSettings } from './missed-settings.ts';
 import { listOwnedWorkloads, workloadDigests } from './workload-digests.ts';
 
 type Setting = readonly [name: string, value: string];
@@ -40,16 +40,11 @@ export async function recordSettings(
   const resources = (stage === 'upgraded' && upgrade?.byOperator?.next.objects) || before;
   const { objects } = (stage === 'upgraded' && upgrade) || context.setup;
   const declared = serversUnderTest({ ...context.setup, objects });
-  const compared = servers.map((one) => withMissedSettings(one, { objects, servers: declared }));
-  for (const text of notJudgedNotes(compared)) {
-    context.recorder.record({ kind: 'note', text });
-    context.progress.say(`note: ${text}`);
-  }
   const untried = remarksOfKind(context.setup.remarks, 'untested-hook');
   context.recorder.record({
     kind: 'server-settings',
     stage,
-    servers: compared,
+    servers: servers.map((one) => withMissedSettings(one, { objects, servers: declared })),
     ...(stage === 'upgraded' && { untried }),
     ...(owned.length > 0 && { digests: workloadDigests(owned, resources, context) }),
   });

@@ -3,7 +3,8 @@ import { serverWarnings } from '../../../src/checker/warnings/servers.ts';
 import { lintObjects } from '../../../src/lint/findings.ts';
 import { lintProposals } from '../../../src/lint/proposals.ts';
 import type { ServerSettings } from '../../../src/model/event/settings.ts';
-import { notJudgedNotes, withMissedSettings } from '../../../src/run/evidence/missed-settings.ts';
+import { unjudgedSettingsOf } from '../../../src/model/event/settings.ts';
+import { withMissedSettings } from '../../../src/run/evidence/missed-settings.ts';
 import { serversOf } from '../../../src/source/server/server.ts';
 import { at } from '../checker/small-index.ts';
 import { mounts, objectsWith, type Parts, shell } from './build.ts';
@@ -174,7 +175,7 @@ describe('a mounted file', () => {
   test('that a hidden start may have loaded is not judged', () => {
     const server = compared({ files, container: hiddenStart });
     expect(server.missed).toBeUndefined();
-    expect(notJudgedNotes([server]).join()).toContain('/conf/extra.conf was not judged');
+    expect(unjudgedSettingsOf([server]).join()).toContain('/conf/extra.conf was not judged');
   });
 
   test('of a hidden start is named if most settings differ and the start has no other', () => {
@@ -207,7 +208,7 @@ test('a server that refuses CONFIG is not judged', () => {
   const unread = { answer: 'ERR unknown command', isRefused: true };
   const server = compared(variable(flags), {}, { settings: {}, unread });
   expect(server.missed).toBeUndefined();
-  expect(notJudgedNotes([server]).join()).toContain('the variable TUNING was not judged');
+  expect(unjudgedSettingsOf([server]).join()).toContain('the variable TUNING was not judged');
 });
 
 test('the warning has the line of each setting, and leaves an unloaded file to config-not-loaded', () => {

@@ -137,3 +137,21 @@ describe('with event lines', () => {
     expect(lossOfPass(built({ ...run, eventLines: linesOf(queue()) }))).toBeNull();
   });
 });
+
+test('the report names the supplied settings that were not judged', () => {
+  const evidence = scriptRun();
+  const server = { pod: 'redis-0', workload: 'redis', role: 'master', settings: {} };
+  const textWith = (undecided) => {
+    const event = {
+      kind: 'server-settings',
+      stage: 'installed',
+      servers: [{ ...server, undecided }],
+    };
+    return summaryText(
+      built({ ...evidence, events: [...evidence.events, { ...evidence.events.at(-1), ...event }] }),
+      'r',
+    );
+  };
+  expect(textWith(['the variable TUNING'])).toContain('the variable TUNING was not judged');
+  expect(textWith(undefined)).not.toContain('got the settings');
+});
