@@ -34,7 +34,7 @@ function expectReading(namespace: string, failOn: string, exitCode: number, text
       expect(result.exitCode, printed + result.stderr).toBe(exitCode);
       expect(printed).toMatch(text);
     },
-    { timeout: 150_000, interval: 1000 },
+    { timeout: 120_000, interval: 1000 },
   );
 }
 
@@ -80,7 +80,20 @@ describe.skipIf(lab.missing !== null || !hasKubectl)('the least user', { tags: '
   const replicas = pods.slice(1);
   const sentinel = 'redis-cli -p 26379 sentinel';
   const ownName = '$(hostname).redis-nodes.sentinel-hardened.svc.cluster.local';
-  const resync = 'redis-cli client kill type master';
+  const reset = inPods(pods, `${sentinel} reset mymaster`);
+  // The Sentinels learn the replicas from the master, so both must be back there before the reset.
+  const replicasAnnounce = (host: string, port: number) =>
+    [
+      inPods(
+        replicas,
+        `redis-cli config set replica-announce-ip ${host} replica-announce-port ${port}; redis-cli client kill type master`,
+      ),
+      inPods(
+        ['redis-0'],
+        `timeout 60 sh -c 'until [ $(redis-cli info replication | grep -c ,port=${port},state=online) = 2 ]; do sleep 0.2; done'`,
+      ),
+      reset,
+    ].join('\n');
   const signalSentinels = (signal: string) =>
     `docker exec ${cluster.node} sh -c 'kill -${signal} $(grep -l "26379 .sentinel" /proc/[0-9]*/cmdline | cut -d/ -f3 | grep -vx $$) 2>/dev/null || true'`;
   const writer = 'redis-cli -h redis-0.redis-nodes -r 9000 -i 0.2 incr n >/dev/null 2>&1 &';
@@ -92,7 +105,7 @@ describe.skipIf(lab.missing !== null || !hasKubectl)('the least user', { tags: '
         'Sentinels announce 0.0.0.0',
         /NO; .*Sentinels announce 0\.0\.0\.0:26379/,
         () => inPods(pods, `${sentinel} config set announce-ip 0.0.0.0`),
-        () => inPods(pods, `${sentinel} config set announce-ip ${ownName}`),
+        () => `${inPods(pods, `${sentinel} config set announce-ip ${ownName}`)}\n${reset}`,
       ],
       [
         "the Sentinels' Service selects nothing",
@@ -115,24 +128,8 @@ describe.skipIf(lab.missing !== null || !hasKubectl)('the least user', { tags: '
       [
         'replicas announce dead addresses',
         /NO; .*replicas announce 127\.0\.0\.9:1/,
-        () =>
-          [
-            inPods(
-              replicas,
-              `redis-cli config set replica-announce-ip 127.0.0.9 replica-announce-port 1; ${resync}`,
-            ),
-            'sleep 2',
-            inPods(pods, `${sentinel} reset mymaster`),
-          ].join('\n'),
-        () =>
-          [
-            inPods(
-              replicas,
-              `redis-cli config set replica-announce-ip ${ownName} replica-announce-port 6379; ${resync}`,
-            ),
-            'sleep 2',
-            inPods(pods, `${sentinel} reset mymaster`),
-          ].join('\n'),
+        () => replicasAnnounce('127.0.0.9', 1),
+        () => replicasAnnounce(ownName, 6379),
       ],
       [
         'two Sentinels forget the master',
