@@ -2,9 +2,11 @@
  * What each check, warning and lint rule can miss or misjudge. `explain` prints these limits,
  * and `npm run docs` writes them into the reference, so they use no Markdown but backticks.
  */
+
 import type { warningCatalogue } from '../checker/warnings/catalogue.ts';
 import type { LimitsById } from '../fault/limits.ts';
 import type { CheckId } from '../model/verdict/checks.ts';
+import { directiveTable } from '../redis/versions.ts';
 
 export const checkLimits: LimitsById<CheckId> = {
   'topology-formed': [
@@ -128,6 +130,10 @@ const knownClients =
 
 /** The ids of lint rules have no type, so a test checks these keys. */
 export const ruleLimits: LimitsById<string> = {
+  'unknown-directive': [
+    `The rule needs the official image or Bitnami's, with a tag that pins one of these versions: ${Object.keys(directiveTable.versions).join(', ')}.`,
+    "It judges names, not values. It skips a module's options, a word without a value, a `sentinel` line in a data server's file, and a line that a script may change or leave out.",
+  ],
   'claim-not-writable': [
     'Only a real storage class confirms it, because any user may write to a claim on kind and embedded.',
     'The rule needs a `runAsUser`, so it misses an image that drops root by itself. For `redis:8`, the rule `entrypoint-skips-chown` finds that.',

@@ -1,6 +1,10 @@
 /** Where the official image of Redis 8 has the modules that its entry point loads. */
 export const modulesFolder = '/usr/local/lib/redis/modules/';
 
+/** The options, commands and ACL categories of Search, JSON, time series and the filters. */
+export const ofModule =
+  /^((search|ts|bf|cf)-|\w+\.|@(search|json|timeseries|bloom|cuckoo|topk|cms|tdigest)$)/;
+
 const officialImage = /^(?:docker\.io\/|(?:.*\/)?library\/)?redis(?::([^@/]+))?(@.+)?$/;
 
 /** Whether this surely is the official image of Redis 8 or later. */

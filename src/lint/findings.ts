@@ -113,6 +113,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
         message,
         fix: { ...fix, place },
         confirm: `${runCommand} ${confirm}`,
+        ...(context.hasBase && problem.isOld && { isNew: false }),
       };
       if (proposal?.correction.goals?.length)
         onFinding?.(finding, { fix: finding.fix, proposals, hasOwnSnippet: 'snippet' in problem });

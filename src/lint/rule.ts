@@ -15,6 +15,8 @@ export interface Problem {
   readonly origin: Origin;
   /** What is wrong. Never quotes a value that could be a secret. */
   readonly message: string;
+  /** The server's predecessor has the same mistake, so a required check does not blame the change. */
+  readonly isOld?: boolean;
   /** Replaces the rule's `confirm`, where the flags depend on the server. */
   readonly confirm?: string;
   /** Text for a change that no edits can show, such as a command to run; null for none. */

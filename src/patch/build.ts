@@ -11,6 +11,7 @@ import type { MadeChange, PatchInput, PatchResult } from './ports.ts';
 export const rulesBehind: Readonly<Partial<Record<CauseId, readonly string[]>>> = {
   'container-crashes': [
     'misspelt-directive',
+    'unknown-directive',
     'script-not-executable',
     'script-has-crlf',
     'nodes-conf-required-at-first-start',

@@ -1,4 +1,5 @@
 /** What each version of a server accepts or demands, for lint, embedded and the choice of provider. */
+import generated from './directives.json' with { type: 'json' };
 
 /**
  * A server's family and version; the newest version when the tag does not say (`latest`, `alpine`).
@@ -191,6 +192,26 @@ export const releases: readonly Release[] = [
       'cluster-announce-client-port cluster-announce-client-tls-port cluster-config-save-behavior cluster-message-gossip-perc cluster-slot-migration-log-max-len debug-context enable-debug-assert hash-seed io-threads-always-active lua-enable-insecure-api min-io-threads-avoid-copy-reply min-string-size-avoid-copy-reply min-string-size-avoid-copy-reply-threaded mptcp rdma-bind rdma-completion-vector rdma-port rdma-rx-size repl-diskless-load|flush-before-load shutdown-on-sigint|failover shutdown-on-sigint|safe shutdown-on-sigterm|safe slot-migration-max-failover-repl-bytes tls-auto-reload-interval unixsocketgroup',
   },
 ];
+
+/** What real programs answered to `scripts/directives.ts`. Commas separate the items of a list. */
+export interface DirectiveTable {
+  /** By minor version, such as `redis 6.2`. `patch` is the newest release that was asked. */
+  readonly versions: Readonly<
+    Record<string, { readonly patch: number; readonly sentinelIgnoresUnknown: boolean }>
+  >;
+  /** The directives that a patch release is seen to have added. */
+  readonly backported: string;
+  /** The directives, by the versions that know them. */
+  readonly directives: Readonly<Record<string, string>>;
+}
+export const directiveTable: DirectiveTable = generated;
+
+/** Each directive, such as `maxmemory` or `sentinel monitor`, with the versions that know it. */
+export const versionsByDirective: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries(directiveTable.directives).flatMap(([versions, names]) =>
+    names.split(',').map((name) => [name, versions.split(',')] as const),
+  ),
+);
 
 export function hasTrait(version: ServerVersion, trait: Trait): boolean {
   return releases.some((release) => release.traits?.includes(trait) && knows(version, release));

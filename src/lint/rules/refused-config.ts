@@ -11,6 +11,7 @@ import { canonical, type Directive, wordsOf } from '../../source/server/settings
 import { plainWord } from '../../source/server/start-facts.ts';
 import { surelyHas } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
+import { unknownDirectiveRule } from './unknown-directive.ts';
 
 /** Whether the server gets a directive as we read it: no program rewrites the text on its way. */
 function isAsRead({ beforeStart }: Server, { isVerbatim }: Directive): boolean {
@@ -86,6 +87,7 @@ function isHostName(word: string | null | undefined): boolean {
 }
 
 export const refusedConfigRules: readonly LintRule[] = [
+  unknownDirectiveRule,
   {
     id: 'comment-after-directive',
     description: 'a comment follows a directive on the same line',

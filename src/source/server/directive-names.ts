@@ -1,31 +1,24 @@
 import { editDistance } from '../../model/text/suggestion.ts';
+import { listedUpTo, versionsByDirective } from '../../redis/versions.ts';
 
-/**
- * Common directives, none of which is one edit away from another that Redis or Valkey has. Each
- * version adds directives, so an unknown name alone proves nothing.
- */
-const commonDirectives = `appendonly appendfsync appendfilename appenddirname aof-load-truncated
-  aof-use-rdb-preamble auto-aof-rewrite-percentage auto-aof-rewrite-min-size cluster-enabled
-  cluster-config-file cluster-node-timeout cluster-require-full-coverage cluster-announce-ip
-  cluster-announce-port cluster-announce-bus-port cluster-announce-hostname cluster-migration-barrier
-  cluster-replica-validity-factor cluster-allow-reads-when-down cluster-preferred-endpoint-type
-  client-output-buffer-limit daemonize databases dbfilename loglevel masterauth masteruser maxclients
-  maxmemory maxmemory-policy maxmemory-samples min-replicas-to-write min-replicas-max-lag
-  notify-keyspace-events protected-mode rdbchecksum rdbcompression rename-command replicaof
-  replica-announce-ip replica-announce-port replica-priority replica-read-only
-  replica-serve-stale-data repl-backlog-size repl-diskless-load repl-diskless-sync
-  repl-diskless-sync-delay repl-timeout requirepass stop-writes-on-bgsave-error tcp-backlog
-  tcp-keepalive tls-auth-clients tls-ca-cert-file tls-cert-file tls-cluster tls-key-file
-  tls-replication`.split(/\s+/);
+const newest = Object.entries(listedUpTo).map((version) => version.join(' '));
+/** The directives of both families, without short words such as `port`, which other programs have. */
+const commonDirectives = [...versionsByDirective]
+  .filter(
+    ([name, known]) => /^[a-z-]{8,}$/.test(name) && newest.every((one) => known.includes(one)),
+  )
+  .map(([name]) => name)
+  // A common directive's value may be shown, and a module's arguments may hold a secret.
+  .filter((name) => name !== 'loadmodule');
 const isCommon = new Set(commonDirectives);
 
 export function isCommonDirective(name: string): boolean {
   return isCommon.has(name);
 }
 
-/** The common directive that a name is one edit away from. */
+/** The common directive that an unknown name is one edit away from. */
 export function meantDirective(name: string): string | undefined {
-  if (isCommon.has(name)) return undefined;
+  if (versionsByDirective.has(name)) return undefined;
   return commonDirectives.find(
     (one) =>
       Math.abs(one.length - name.length) <= 1 &&

@@ -25,6 +25,7 @@ function sentinel(name: string, script: string, ...flags: string[]): Parts {
   return { others: [workload('sentinel', { image: name, command })] };
 }
 const monitor = (host: string) => `echo "sentinel monitor main ${host} 6379 2" > /tmp/s.conf`;
+const appended = (line: string) => `${monitor('10.0.0.1')}\necho "${line}" >> /tmp/s.conf`;
 const byName = 'sentinel monitor main redis-0.redis 6379 2';
 
 function sentinelFrom(path: string, ...more: object[]): Parts {
@@ -107,6 +108,42 @@ const pair = (replicas: number): Parts => ({
 
 /** Further cases of rules.test.ts, in the order of the catalogue. */
 export const defectCases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
+  'unknown-directive': {
+    wrong: [
+      sentinel('redis:6.2', appended('sentinel_link_buffer_size 32768')),
+      sentinel('valkey/valkey:9.1.0', appended('made-up 1')),
+      sentinel('redis:8.8', appended('sentinel made-up main 1')),
+      sentinel('redis:6.0.16', appended('sentinel resolve-hostnames yes')),
+      sentinel('redis:6.2', `ID=$(hostname | sed 's/.*-//')\n${appended('made-up 1')}`),
+      { conf: ['made-up 1'] },
+      { conf: ['made-up 1'], ...image('docker.io/bitnamilegacy/redis:7.2.4-debian-12-r9') },
+      { conf: ['made-up 1', 'loadmodule /m.so'], ...image('redis:7.4-alpine') },
+      { conf: ['search-timeout 500'], ...image('redis:7.4') },
+      { conf: ['primaryauth example'], ...image('redis:7.2') },
+      { conf: ['gopher-enabled no'], ...image('redis:7.0') },
+      { container: { args: ['--made-up', 'yes'] } },
+    ],
+    right: [
+      sentinel('redis:8.8', appended('sentinel_link_buffer_size 32768')),
+      sentinel('redis:6.2', appended('sentinel known-slave main 10.0.0.2 6379')),
+      sentinel('redis:6.2', `${appended('made-up 1')}\nsed -i '$d' /tmp/s.conf`),
+      sentinel('redis:6.2', `${appended('made-up 1')}\n${monitor('10.0.0.1')}`),
+      sentinel('redis:6.2', `if [ -f /data/x ]; then ${appended('made-up 1')}; fi`),
+      // CONFIG GET * omits these.
+      { conf: ['rename-command KEYS ""', 'list-max-ziplist-entries 512', 'key-load-delay 0'] },
+      { conf: ['tls-port 6380', 'activedefrag yes', 'supervised systemd', 'SLAVEOF a 1'] },
+      { conf: ['rdma-port 6380', 'primaryauth example'], ...image('valkey/valkey:8.1') },
+      { conf: ['search-timeout 500', 'bf-error-rate 0.1', 'mine.option 1'] },
+      { conf: ['made-up 1', 'loadmodule /m.so'] },
+      { conf: ['lua-enable-deprecated-api no'], ...image('redis:6.2.20') },
+      { conf: ['cluster-bus-port-protected-mode no'], ...image('redis:8.8') },
+      ...['redis', 'redis:7', 'redis:5.0', 'redis:8.2', 'redis/redis-stack-server:7.2.0-v10']
+        .concat('valkey/valkey-bundle:8.1', 'example.org/team/redis:7.0.1')
+        .map((name) => ({ conf: ['made-up 1'], ...image(name) })),
+      // misspelt-directive reports this one.
+      { conf: ['apendonly yes'] },
+    ],
+  },
   'comment-after-directive': {
     wrong: [
       { conf: ['appendonly yes # keep the data', 'maxmemory 1gb #half'] },

@@ -1,4 +1,4 @@
-import { modulesFolder } from '../../../../expectations/image-modules.ts';
+import { modulesFolder, ofModule } from '../../../../expectations/image-modules.ts';
 import { unresolvedDirectives } from '../../../../expectations/log-lines.ts';
 import {
   hasTrait,
@@ -83,9 +83,6 @@ export function youngerCommands(standIn: StandIn): readonly string[] {
 
 /** The image of Redis 8 comes with modules, which no local program has. */
 const imageModules: Refusal = { kind: 'option', name: 'loadmodule' };
-/** The options, commands and ACL categories of Search, JSON, time series and the filters. */
-const ofModule =
-  /^((search|ts|bf|cf)-|\w+\.|@(search|json|timeseries|bloom|cuckoo|topk|cms|tdigest)$)/;
 
 export function lacksModules({ named }: StandIn): boolean {
   return hasTrait(named, 'image-has-modules');

@@ -1,0 +1,116 @@
+/** Holds the names of a server's directives against those that its pinned version knows. */
+import { ofModule } from '../../expectations/image-modules.ts';
+import { parseImageName } from '../../kube/image-name.ts';
+import { publicRepository } from '../../kube/original-image.ts';
+import { lineAt } from '../../patch/edits.ts';
+import { directiveTable, releases, versionsByDirective } from '../../redis/versions.ts';
+import { meantDirective } from '../../source/server/directive-names.ts';
+import type { Server } from '../../source/server/server.ts';
+import { canonical, type Directive } from '../../source/server/settings.ts';
+import { imageVersionOf, surelyHas } from '../../source/server/version.ts';
+import type { LintRule } from '../rule.ts';
+
+const spellings = Map.groupBy(versionsByDirective.keys(), canonical);
+/** A patch release may get these from a later version, even from one that was not asked. */
+const backported = [
+  ...directiveTable.backported.split(','),
+  ...releases
+    .flatMap(({ leftOut = '' }) => leftOut.split(' '))
+    .filter((one) => !spellings.has(one)),
+];
+
+/** Whether the server gets the line: no script overwrites it, or edits any file. */
+function arrives(server: Server, { name, isVerbatim }: Directive): boolean {
+  const edits = server.beforeStart.steps.some(
+    ({ program, words, output }) =>
+      /^(sed|awk|perl|grep|cut|tr|python3?)$/.test(program) &&
+      (/^(?!\/dev\/)./.test(output ?? '') ||
+        words.some((word) => /^-(\w*i|-in)/.test(word) && program !== 'grep')),
+  );
+  return isVerbatim || (server.setting(name).state === 'set' && !edits);
+}
+
+/** The directives at which the pinned version exits, those that no patch release can have first. */
+function unknownDirectives(server: Server) {
+  const reference = String(server.container.spec.image);
+  const image = imageVersionOf(server);
+  // The tag of somebody's own image may be no version of the server, and `7` floats.
+  if (!image || !publicRepository(reference) || `${image.oldest}` !== `${image.newest}`) return [];
+  const version = `${image.family} ${image.oldest.join('.')}`;
+  const asked = directiveTable.versions[version];
+  if (!asked) return [];
+  const patch = /^v?\d+\.\d+\.(\d+)/.exec(parseImageName(reference).tag ?? '')?.[1];
+  const mayBeNewer = patch === undefined || Number(patch) > asked.patch;
+  // Since Redis 8, a module's option may have any name.
+  const hasModules = surelyHas(server, 'keeps-unknown-options');
+  const takesAny =
+    server.kind === 'sentinel'
+      ? asked.sentinelIgnoresUnknown
+      : hasModules && server.setting('loadmodule').state !== 'default';
+  return server.settings.directives
+    .flatMap((directive) => {
+      const { name, words, origin } = directive;
+      const isForSentinel = name.startsWith('sentinel ');
+      // A lone word may be a placeholder, or the rest of a password.
+      if (words.length === 0 || !/^(sentinel )?[a-z][\w-]*$/.test(name)) return [];
+      // misspelt-directive has the better message.
+      if (meantDirective(name) || (hasModules && ofModule.test(name))) return [];
+      if (isForSentinel ? server.kind === 'data' : takesAny) return [];
+      // A version may know only one of a directive's synonyms.
+      const all = spellings.get(name) ?? [];
+      const line = ` ${lineAt(origin)
+        ?.toLowerCase()
+        .replaceAll(/^\W+|--/g, ' ')} `;
+      const written = all.find((one) => line.includes(` ${one} `));
+      const known = (written ? [written] : all).flatMap(
+        (one) => versionsByDirective.get(one) ?? [],
+      );
+      if (known.includes(version) || (mayBeNewer && backported.includes(name))) return [];
+      const later = known.find(
+        (one) =>
+          one.startsWith(image.family) && one.localeCompare(version, 'en', { numeric: true }) > 0,
+      );
+      const found = {
+        name: written ?? name,
+        origin,
+        title: image.name,
+        later,
+        isSure: !(mayBeNewer && later),
+      };
+      return arrives(server, directive) ? found : [];
+    })
+    .sort((a, b) => Number(b.isSure) - Number(a.isSure));
+}
+
+export const unknownDirectiveRule: LintRule = {
+  id: 'unknown-directive',
+  description: "the version that the image's tag pins does not know a directive",
+  severity: {
+    errorWhen: 'no newer patch release can have taken the directive from a later version',
+    isError: (server, previous) => firstUnknown(server, previous)?.isSure === true,
+  },
+  fix: { summary: 'Remove the directive, correct its name, or use a version that knows it' },
+  confirm: '--provider kind --fault noop',
+  of: 'both',
+  check(server, previous) {
+    const found = firstUnknown(server, previous);
+    if (!found) return null;
+    const { name, origin, title, later, isSure, isOld } = found;
+    const doubt = isSure ? '' : ', unless a recent patch release added it';
+    const hint = later ? `; version ${later.split(' ')[1]} knows it` : '';
+    return {
+      origin,
+      isOld,
+      // Nothing shows whether the value of an unknown directive is a secret.
+      snippet: null,
+      message: `the ${server.kind === 'data' ? 'server' : 'Sentinel'} exits at its start: ${title} does not know the directive ${name}${doubt}${hint}`,
+    };
+  },
+};
+
+/** An old mistake must not hide one that a change adds. */
+function firstUnknown(server: Server, previous?: Server) {
+  const old = previous ? unknownDirectives(previous).map(({ name }) => name) : [];
+  const all = unknownDirectives(server).map((one) => ({ ...one, isOld: old.includes(one.name) }));
+  return all.find(({ isOld }) => !isOld) ?? all[0];
+}
