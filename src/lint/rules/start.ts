@@ -75,11 +75,13 @@ export const startRules: readonly LintRule[] = [
     },
     confirm: '--fault noop',
     of: 'both',
-    check(server) {
+    check(server, previous) {
       const [found] = misspeltDirectives(server);
       if (!found) return null;
+      const old = previous ? misspeltDirectives(previous).map(({ name }) => name) : [];
       return {
         origin: found.origin,
+        isOld: misspeltDirectives(server).every(({ name }) => old.includes(name)),
         // Nothing shows whether the value of an unknown directive is a secret.
         snippet: null,
         correction: {

@@ -10,6 +10,15 @@ import { canonical, type Directive } from '../../source/server/settings.ts';
 import { imageVersionOf, surelyHas } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
 
+interface Unknown extends Pick<Directive, 'name' | 'origin'> {
+  /** `Redis 6.2` */
+  readonly title: string;
+  /** A later version that knows the name. */
+  readonly later: string | undefined;
+  /** No patch release of the pinned version can know the name. */
+  readonly isSure: boolean;
+}
+
 const spellings = Map.groupBy(versionsByDirective.keys(), canonical);
 /** A patch release may get these from a later version, even from one that was not asked. */
 const backported = [
@@ -21,17 +30,16 @@ const backported = [
 
 /** Whether the server gets the line: no script overwrites it, or edits any file. */
 function arrives(server: Server, { name, isVerbatim }: Directive): boolean {
-  const edits = server.beforeStart.steps.some(
-    ({ program, words, output }) =>
-      /^(sed|awk|perl|grep|cut|tr|python3?)$/.test(program) &&
-      (/^(?!\/dev\/)./.test(output ?? '') ||
-        words.some((word) => /^-(\w*i|-in)/.test(word) && program !== 'grep')),
-  );
+  const edits = server.beforeStart.steps.some(({ program, words, output }) => {
+    const isInPlace = program !== 'grep' && words.some((word) => /^-(\w*i|-in)/.test(word));
+    const writes = isInPlace || (output !== null && !output.startsWith('/dev/'));
+    return /^(perl|python3?)$/.test(program) || (writes && /^(sed|awk|grep|cut|tr)$/.test(program));
+  });
   return isVerbatim || (server.setting(name).state === 'set' && !edits);
 }
 
-/** The directives at which the pinned version exits, those that no patch release can have first. */
-function unknownDirectives(server: Server) {
+/** The directives at which the pinned version exits, with the sure ones first. */
+function unknownDirectives(server: Server): readonly Unknown[] {
   const reference = String(server.container.spec.image);
   const image = imageVersionOf(server);
   // The tag of somebody's own image may be no version of the server, and `7` floats.
@@ -109,7 +117,10 @@ export const unknownDirectiveRule: LintRule = {
 };
 
 /** An old mistake must not hide one that a change adds. */
-function firstUnknown(server: Server, previous?: Server) {
+function firstUnknown(
+  server: Server,
+  previous?: Server,
+): (Unknown & { isOld: boolean }) | undefined {
   const old = previous ? unknownDirectives(previous).map(({ name }) => name) : [];
   const all = unknownDirectives(server).map((one) => ({ ...one, isOld: old.includes(one.name) }));
   return all.find(({ isOld }) => !isOld) ?? all[0];

@@ -52,3 +52,19 @@ test.each([
   ]);
   expect(blocks).toBe(isBlocked);
 });
+
+test.each([
+  ['an old', false, ['acllog-max-le 5']],
+  ['a new', true, []],
+])('%s misspelt directive blocks: %s', async (_, isBlocked, old) => {
+  writeFileSync('../base/redis.yaml', manifestText({ conf: old }));
+  writeFileSync('redis.yaml', manifestText({ conf: ['acllog-max-le 5', 'hz 20'] }));
+  const { blocks, lint } = await checkChange({
+    manifests: 'redis.yaml',
+    base: '../base',
+    lintOnly: true,
+    failOn: 'error',
+  });
+  expect(lint?.findings.map(({ id }) => id)).toContain('misspelt-directive');
+  expect(blocks).toBe(isBlocked);
+});
