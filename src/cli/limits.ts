@@ -193,7 +193,7 @@ export const ruleLimits: LimitsById<string> = {
     'Lint [reads variables, flags and mounted files](reference/routes.md#what-is-read). It misses an address inside an image or a secret store, and the Services that an operator creates. Run your app to test those.',
   ],
   'client-blocked': [
-    'Lint says nothing where a policy of another kind selects the client or Redis, because that policy may allow the connection. A change that brings the block gets `policy-blocks-client` instead.',
+    'Lint says nothing where a network plugin’s own policy selects the client or Redis, because that policy may allow the connection. A change that brings the block gets `policy-blocks-client` instead.',
   ],
   'client-mode-wrong': [
     "Lint cannot see which client the app's code creates, so it misses a plain client of a cluster. Run your app to test that.",

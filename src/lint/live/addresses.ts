@@ -5,10 +5,9 @@ import { containerPortsOf } from '../../kube/service-ports.ts';
 import { listeningPorts } from '../../live/broken-services.ts';
 import type { LiveRedis, LiveServer } from '../../live/reading.ts';
 import type { ClusterNode } from '../../model/view.ts';
-import { ownLine } from '../../topology/cluster/owner.ts';
 import { isName } from '../../topology/host.ts';
 import { answersIn } from '../../topology/state.ts';
-import { addressOf, sentinelEntries } from './state.ts';
+import { addressOf, ownNode, sentinelEntries } from './state.ts';
 
 /** The pod's IP address, or its name under one of its Services. */
 export function isOwnHost({ services }: LiveRedis, { pod }: LiveServer, host: string): boolean {
@@ -19,10 +18,11 @@ export function isOwnHost({ services }: LiveRedis, { pod }: LiveServer, host: st
 }
 
 /** Where a node of a Redis Cluster sends the clients of its slots. */
-function clientAddress({ view: { server } }: LiveServer): Pick<ClusterNode, 'ip' | 'port'> | null {
+function clientAddress(live: LiveServer): Pick<ClusterNode, 'ip' | 'port'> | null {
+  const { server } = live.view;
   if (!server?.clusterEnabled) return null;
   const own = server.slots.flatMap(({ nodes }) => nodes).find(({ id }) => id === server.myId);
-  const address = own ?? ownLine(server);
+  const address = own ?? ownNode(live);
   return address?.ip ? address : null;
 }
 

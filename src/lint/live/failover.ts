@@ -26,6 +26,7 @@ import {
   isUp,
   layoutName,
   no,
+  ownNode,
   sentinelEntries,
   serversOf,
   splitBrains,
@@ -201,9 +202,9 @@ function fenceDoubt({ pod, state, declaredFence }: LiveServer, maxInSync: number
   return `once promoted, ${pod.name} would have ${quantity(maxInSync - 1, 'replica')}, and its min-replicas-to-write ${declared} and was not read; CONFIG GET decides`;
 }
 
-function isBarred({ view: { server } }: LiveServer): boolean {
-  const own = server?.nodes.find(({ flags }) => flags.includes('myself'));
-  return own ? own.flags.includes('nofailover') : server?.replication.barred === true;
+function isBarred(replica: LiveServer): boolean {
+  const own = ownNode(replica);
+  return own ? own.flags.includes('nofailover') : replica.view.server?.replication.barred === true;
 }
 
 /** Why a replica may refuse its promotion by a Sentinel. */

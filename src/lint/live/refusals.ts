@@ -33,16 +33,17 @@ export function writeRefusal({ state }: LiveServer): string | null {
   // The reader's own PING gets this error too, so no client needs to write.
   if (hasDiskError || newErrors(state, 'MISCONF') > 0)
     return 'it cannot write to its disk (MISCONF)';
+  const cannotEvict = (info: Info): boolean =>
+    info.get('maxmemory_policy') === 'noeviction' ||
+    (Number(info.get('current_eviction_exceeded_time')) > 0 &&
+      growthOf(state, 'evicted_keys') === 0);
   const isFull = lasts(
     (info) =>
-      info.get('maxmemory_policy') === 'noeviction' &&
+      cannotEvict(info) &&
       Number(info.get('used_memory')) - Number(info.get('mem_not_counted_for_evict')) >
         (Number(settings.maxmemory) || Infinity),
   );
-  const cannotEvict =
-    lasts((info) => Number(info.get('current_eviction_exceeded_time')) > 0) &&
-    growthOf(state, 'evicted_keys') === 0;
-  if (isFull || cannotEvict || newErrors(state, 'OOM') > 0) return 'it is over maxmemory (OOM)';
+  if (isFull || newErrors(state, 'OOM') > 0) return 'it is over maxmemory (OOM)';
   const isFenced = lasts(
     (info) =>
       info.get('role') === 'master' &&

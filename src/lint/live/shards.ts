@@ -1,7 +1,6 @@
 /** The shards of a Redis according to whoever answered, and which of them are down. Pure. */
 
 import type { LiveRedis, LiveServer } from '../../live/reading.ts';
-import { ownLine } from '../../topology/cluster/owner.ts';
 import { answersIn } from '../../topology/state.ts';
 import type { ReportedShard } from '../../topology/topology.ts';
 import { wrongAddress } from './addresses.ts';
@@ -12,6 +11,7 @@ import {
   isMaster,
   isRead,
   layoutName,
+  ownNode,
   serversOf,
   topologyIn,
   violationsIn,
@@ -76,6 +76,6 @@ export function outagesIn(redis: LiveRedis): readonly string[] {
   );
 }
 
-function hasSlots({ view: { server } }: LiveServer): boolean {
-  return Boolean(server && ownLine(server)?.slots.length);
+function hasSlots(server: LiveServer): boolean {
+  return Boolean(ownNode(server)?.slots.length);
 }

@@ -3,7 +3,7 @@
 import type { LiveRedis, LiveServer } from '../../live/reading.ts';
 import { majorityOf } from '../../model/server-facts.ts';
 import { firstFew } from '../../model/text/quantity.ts';
-import type { SentinelMaster } from '../../model/view.ts';
+import type { ClusterNode, SentinelMaster } from '../../model/view.ts';
 import { authorityOf } from '../../redis/address.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { answersIn, type CheckViolation } from '../../topology/state.ts';
@@ -65,6 +65,11 @@ export function serversOf({ servers }: LiveRedis, kind: LiveServer['kind']): rea
 
 export function isMaster({ view }: LiveServer): boolean {
   return view.server?.replication.role === 'master';
+}
+
+/** A Cluster node's own line of CLUSTER NODES. */
+export function ownNode({ view }: LiveServer): ClusterNode | undefined {
+  return view.server?.nodes.find(({ flags }) => flags.includes('myself'));
 }
 
 export function isRead({ view }: LiveServer): boolean {

@@ -59,6 +59,10 @@ function unknownDirectives(server: Server): readonly Unknown[] {
     .flatMap((directive) => {
       const { name, words, origin } = directive;
       const isForSentinel = name.startsWith('sentinel ');
+      // No version splits `--appendonly=yes`. Only the name is shown, because the value may be secret.
+      const joined = /^([\w-]+)=/.exec(name)?.[1];
+      if (joined && spellings.has(canonical(joined)) && !takesAny && arrives(server, directive))
+        return { name: `${joined}=`, origin, title: image.name, later: undefined, isSure: true };
       // A lone word may be a placeholder, or the rest of a password.
       if (words.length === 0 || !/^(sentinel )?[a-z][\w-]*$/.test(name)) return [];
       // misspelt-directive has the better message.
@@ -105,7 +109,8 @@ export const unknownDirectiveRule: LintRule = {
     if (!found) return null;
     const { name, origin, title, later, isSure, isOld } = found;
     const doubt = isSure ? '' : ', unless a recent patch release added it';
-    const hint = later ? `; version ${later.split(' ')[1]} knows it` : '';
+    const known = later ? `; version ${later.split(' ')[1]} knows it` : '';
+    const hint = name.endsWith('=') ? '; give the value as a word of its own' : known;
     return {
       origin,
       isOld,

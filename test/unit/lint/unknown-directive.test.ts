@@ -52,3 +52,16 @@ test('a sure mistake is reported before a doubtful one', () => {
     { severity: 'error', message: expect.stringContaining('made-up') },
   ]);
 });
+
+test('a value that an equals sign joins to its name is an error, which omits the value', () => {
+  const given = (...args: string[]) =>
+    found({ container: { image: 'redis:7.4', command: ['redis-server'], args } });
+  expect(given('--requirepass=tulip')).toMatchObject([
+    {
+      severity: 'error',
+      message: expect.stringContaining('directive requirepass=; give the value'),
+    },
+  ]);
+  expect(JSON.stringify(given('--requirepass=tulip'))).not.toContain('tulip');
+  expect(given('--requirepass', 'save=tulip')).toEqual([]);
+});

@@ -126,13 +126,21 @@ describe('the address that a Cluster node announces', () => {
 
 describe("a master's answer, without CONFIG GET", () => {
   const paused = new Map([['client|pause', 1]]);
-  const overLimit = { info: { current_eviction_exceeded_time: '9000', evicted_keys: '3' } };
+  const overLimit = {
+    info: {
+      current_eviction_exceeded_time: '9000',
+      evicted_keys: '3',
+      used_memory: `${101 * mib}`,
+      mem_not_counted_for_evict: '0',
+    },
+  };
   test.each([
     [{ later: { errorstat_MISCONF: 'count=1' } }, answer('no', /MISCONF/)],
     [{ later: { errorstat_OOM: 'count=1' } }, answer('no', /OOM/)],
     [{ later: { errorstat_NOREPLICAS: 'count=1' } }, answer('no', /NOREPLICAS/)],
     [{ info: { errorstat_OOM: 'count=9' } }, yes],
     [overLimit, answer('no', /OOM/)],
+    [{ ...overLimit, settings: { maxmemory: '0' } }, yes],
     [{ ...overLimit, later: { evicted_keys: '4' } }, yes],
     [{ info: { role: 'master', min_slaves_good_slaves: '0' } }, answer('no', /NOREPLICAS/)],
     [{ info: { paused_actions: 'write' } }, answer('no', /paused/)],

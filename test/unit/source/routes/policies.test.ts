@@ -69,6 +69,16 @@ describe('client-blocked', () => {
     expect(linted(sourceOf(...policies)).findings).toEqual([]);
   });
 
+  test("is not silenced by a mesh's policy", () => {
+    const mesh = cilium('matchLabels: {app: kv}').replace(
+      'CiliumNetworkPolicy',
+      'AuthorizationPolicy',
+    );
+    expect(linted(sourceOf(standard('mail'), mesh)).findings).toMatchObject([
+      { id: 'client-blocked' },
+    ]);
+  });
+
   test('fails no change whose base has the block, even on warnings', () => {
     const result = linted(sourceOf(standard('mail', 'renamed')), sourceOf(standard('mail')));
     expect(result.findings).toMatchObject([{ id: 'client-blocked', isNew: false }]);
