@@ -37,7 +37,7 @@ async function reportLint(
 ): Promise<'success' | 'failure'> {
   const { findings } = result;
   if (sarif !== null) await writeSarif(sarif, result, workspace());
-  logText(lintText(result));
+  logText(lintText(result, 'verbose'));
   const items = findings.slice(0, maxInSummary).flatMap(findingMarkdown);
   const cut = findings.length > maxInSummary ? ['- The log has the other findings.'] : [];
   const totals = totalLines(result)

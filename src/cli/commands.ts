@@ -259,6 +259,10 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
       own('annotations', 'print the findings as annotations for GitHub Actions'),
       json,
       { ...quiet, description: 'print one line for each finding' },
+      {
+        ...verbose,
+        description: "also print each warning's snippet, and the command that confirms it",
+      },
     ],
   },
   fix: {

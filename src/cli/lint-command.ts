@@ -21,6 +21,7 @@ interface LintInvocation {
   readonly serve?: Address;
   readonly json: boolean;
   readonly quiet: boolean;
+  readonly verbose: boolean;
 }
 
 /** `lint`: findings fail the command only with `--fail-on error` or `--fail-on warning`. */
@@ -36,6 +37,7 @@ export async function lintCommand(
     serve,
     json,
     quiet,
+    verbose,
   }: LintInvocation,
   signal: AbortSignal,
 ): Promise<number> {
@@ -56,9 +58,8 @@ export async function lintCommand(
     annotateFindings(result.findings);
     process.stdout.write(printable(`${totalLines(result).join('\n')}\n`));
   } else {
-    process.stdout.write(
-      json ? printableJson(result) : printable(lintText(result, quiet, process.stdout.isTTY)),
-    );
+    const detail = quiet ? 'quiet' : verbose ? 'verbose' : 'short';
+    process.stdout.write(json ? printableJson(result) : printable(lintText(result, detail)));
   }
   return failsOn(failOn, result) ? exitCodes.fail : exitCodes.pass;
 }

@@ -14,12 +14,7 @@ import { mergedPage } from '../report/merge/merged-page.ts';
 import { suiteLines } from '../report/suite/suite-table.ts';
 import { notJudgedText } from '../report/text/not-judged-text.ts';
 import { failoverLines } from '../report/text/statistics-lines.ts';
-import {
-  inReadingOrder,
-  type Line,
-  labelled,
-  verdictTones,
-} from '../report/text/terminal-lines.ts';
+import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
 import { shortWarningLines, warningLines } from '../report/text/warning-text.ts';
 import { partsBelow, writeMergedSuite } from '../stored/part-folders.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
@@ -119,8 +114,5 @@ function mergedLines(merged: MergedReport, reportDir: string, verbose: boolean):
     ...(appOutage ? labelled(`  ${answerLabels.app}: `, answerText(appOutage)) : []),
     '',
   ];
-  return [
-    ...inReadingOrder(verdict, answer, context),
-    `report: ${reportDir}/report.html, merged.json, summary.md`,
-  ];
+  return [...answer, ...context, `report: ${reportDir}/report.html, merged.json, summary.md`];
 }

@@ -7,12 +7,7 @@ import { briefFile } from '../report/brief.ts';
 import { assumptionLines } from '../report/text/assumptions.ts';
 import { fixLines, placeText } from '../report/text/fix-text.ts';
 import { plural } from '../report/text/plural.ts';
-import {
-  inReadingOrder,
-  type Line,
-  labelled,
-  verdictTones,
-} from '../report/text/terminal-lines.ts';
+import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
 import type { FixChange, FixPatch, FixResult, FixRun, LeftFinding } from './result.ts';
 
 /** @param userFolder where the user will paste the command that applies the patch */
@@ -53,10 +48,11 @@ export function fixResultLines(result: FixResult, userFolder = '.'): readonly Li
     ...(verdict === 'fail' && patch && left.some(isUnasked)
       ? ['  - a change that --only leaves out may be needed too; run fix without that flag']
       : []),
-    ...(verdict === 'pass' && context.length > 0 ? [''] : []),
+    ...(context.length > 0 ? [''] : []),
   ];
   return [
-    ...inReadingOrder(verdict, answer, context),
+    ...answer,
+    ...context,
     ...cureLines(result),
     ...(patch ? patchLines(patch, userFolder) : []),
     ...nextSteps(result).flatMap((step) => labelled('next:  ', step)),

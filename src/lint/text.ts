@@ -3,21 +3,9 @@ import { fixLines, placeText } from '../report/text/fix-text.ts';
 import { plural } from '../report/text/plural.ts';
 import type { LintFinding, LintResult } from './result.ts';
 
-const maxSnippetLines = 10;
-
 /** What follows a finding's message: its fix, and how to confirm it. */
-export function adviceLines(
-  { fix: { place: _, ...fix }, confirm }: LintFinding,
-  folds = false,
-): string[] {
-  const [summary = '', ...code] = fixLines(fix);
-  // A snippet is whole or absent, because a part of one would be copied too.
-  const folded = `     Its snippet has ${code.length} lines. To see it, add "| less" to this command.`;
-  return [
-    summary,
-    ...(folds && code.length > maxSnippetLines ? [folded] : code),
-    `confirm: ${confirm}`,
-  ];
+export function adviceLines({ fix: { place: _, ...fix }, confirm }: LintFinding): string[] {
+  return [...fixLines(fix), `confirm: ${confirm}`];
 }
 
 /** The counts, and what could not be checked. */
@@ -75,22 +63,24 @@ function uncheckedText(servers: LintResult['servers']): string {
   return `; only a run can check the hidden settings of ${plural(hidden, 'workload')}`;
 }
 
-/** The result as text. `brief` gives each finding one line, and `folds` leaves out long snippets. */
-export function lintText(result: LintResult, brief = false, folds = false): string {
+/** `quiet` gives each finding one line. Only `verbose` gives a warning its snippet and the command that confirms it. */
+export type LintDetail = 'quiet' | 'short' | 'verbose';
+
+/** The counts and what could not be checked, and then the findings. */
+export function lintText(result: LintResult, detail: LintDetail = 'short'): string {
+  const totals = totalLines(result);
+  const isShort = ({ severity }: LintFinding): boolean =>
+    detail === 'short' && severity !== 'error';
   const findings = result.findings.flatMap((finding) => {
     const head = `${whereText(finding)}: ${finding.id} (${finding.severity})`;
-    if (brief) return `${head}: ${finding.message}`;
-    return [
-      head,
-      ...[finding.message, ...adviceLines(finding, folds)].map((line) => `  ${line}`),
-      '',
-    ];
+    if (detail === 'quiet') return `${head}: ${finding.message}`;
+    const advice = isShort(finding) ? [`fix: ${finding.fix.summary}`] : adviceLines(finding);
+    return ['', head, ...[finding.message, ...advice].map((line) => `  ${line}`)];
   });
-  // The later findings may have pushed an error off the screen.
-  const errors = result.findings
-    .filter(({ severity }) => severity === 'error' && !brief && result.findings.length > 1)
-    .map((finding) => `error: ${finding.id} at ${whereText(finding)}`);
-  return `${[...findings, ...totalLines(result).toSpliced(-1, 0, ...errors)].join('\n')}\n`;
+  const more = result.findings.some(isShort)
+    ? ['', "--verbose adds each warning's snippet, and the command that confirms it."]
+    : [];
+  return `${[...totals.slice(-1), ...totals.slice(0, -1), ...findings, ...more].join('\n')}\n`;
 }
 
 function whereText({ fix: { place }, namespace }: LintFinding): string {

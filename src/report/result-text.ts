@@ -29,7 +29,6 @@ import {
 import { failoverLines } from './text/statistics-lines.ts';
 import { stopModeLines } from './text/stop-mode-lines.ts';
 import {
-  inReadingOrder,
   type Line,
   labelled,
   type MarkedLine,
@@ -78,7 +77,8 @@ export function resultLines(
   ];
   return [
     '',
-    ...inReadingOrder(report.verdict, answer, context),
+    ...answer,
+    ...context,
     ...patchLines(report, reportDir),
     ...(files.includes(briefFile)
       ? [
@@ -98,9 +98,12 @@ function routeLines({ verdict, routes = [] }: Report): readonly Line[] {
       verdict !== 'pass' || before === 'broken' || (after ?? before) !== before,
   );
   const table = routeTable(shown);
+  const kept = shown.some(({ outage }) => outage)
+    ? '; "if kept" is the outage of an open connection'
+    : '';
   return shown.length === 0
     ? []
-    : ['', `${table.title}, before and after the faults:`, ...sectionLines(table)];
+    : ['', `${table.title}, before and after the faults${kept}:`, ...sectionLines(table)];
 }
 
 /**

@@ -26,7 +26,7 @@ export function watchRepeatedValues(): RepeatedValues {
     get first() {
       return first;
     },
-    add({ id, key, value, outcome, endUs }) {
+    add({ key, value, outcome }) {
       if (first !== null || outcome !== 'ok' || value === null || !Number.isSafeInteger(value))
         return;
       let of = seen.get(key);
@@ -45,7 +45,7 @@ export function watchRepeatedValues(): RepeatedValues {
       const mask = 1 << (place & 7);
       const had = of.bits[byte] ?? 0;
       if (had & mask) {
-        first = `the counter ${key} returned ${value} twice, the second time to request ${id} at ${(endUs / 1e6).toFixed(3)} s`;
+        first = `the counter ${key} returned ${value} twice`;
       }
       of.bits[byte] = had | mask;
     },

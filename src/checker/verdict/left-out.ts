@@ -1,4 +1,7 @@
+import { defaultFault, type HoldMode } from '../../model/fault.ts';
+import type { FaultPlan } from '../../model/fault-step.ts';
 import { quantity } from '../../model/text/quantity.ts';
+import { faultSequence } from '../../topology/plain-delete.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 export function leftOutText(done: number, planned: number): string {
@@ -8,7 +11,48 @@ export function leftOutText(done: number, planned: number): string {
 }
 
 /** What the report says about default failovers that were left out; null when none was. */
-export function leftOutFailovers({ events }: Pick<RunIndex, 'events'>): string | null {
-  const [event] = ofKind(events, 'left-out');
-  return event ? leftOutText(event.done, event.planned) : null;
+export function leftOutFailovers(
+  run: Pick<RunIndex, 'plan' | 'topology' | 'events'>,
+): string | null {
+  const [event] = ofKind(run.events, 'left-out');
+  return event ? leftOutText(event.done, event.planned) : droppedDefaults(run);
+}
+
+/** The deletions of a default run that the plan's count or hold drops. The crash has its own note. */
+function droppedDefaults({
+  plan,
+  topology,
+  events,
+}: Parameters<typeof leftOutFailovers>[0]): string | null {
+  const { name, named, fromBase, steps = [], failovers, minutes = null, hold } = plan.faults;
+  if (name !== defaultFault || named || fromBase || steps.length > 0) return null;
+  const holdsOf = (faults: FaultPlan): readonly HoldMode[] => {
+    const { length, stepOf } = faultSequence(
+      { ...plan, faults: { ...faults, crash: false } },
+      topology,
+      events,
+    );
+    return Array.from({ length }, (_, at) => stepOf(at + 1).hold);
+  };
+  const usual = holdsOf({ ...plan.faults, failovers: null, minutes: null, hold: 'auto' });
+  const own = holdsOf(plan.faults);
+  const count = (holds: readonly HoldMode[], mode: HoldMode) =>
+    holds.filter((one) => one === mode).length;
+  const lacks = (mode: HoldMode): number => count(usual, mode) - count(own, mode);
+  // A campaign with a duration repeats its fault.
+  const held = minutes !== null && hold === 'auto' ? 0 : lacks('auto');
+  const dropped = [
+    ...(lacks('none') > 0
+      ? ['the deletion without a hold, after which the master may return before a failover']
+      : []),
+    ...(held > 0 ? [`${quantity(held, 'deletion')} with a hold`] : []),
+  ];
+  const flags = [
+    ...(failovers === null ? [] : [`--failovers ${failovers}`]),
+    ...(minutes === null ? [] : [`--minutes ${minutes}`]),
+    ...(hold === 'none' ? ['--hold none'] : []),
+  ];
+  return dropped.length > 0
+    ? `${flags.join(' ')} drops from the default faults ${dropped.join(', and ')}`
+    : null;
 }

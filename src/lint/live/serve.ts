@@ -37,7 +37,7 @@ export async function serveLive(serving: Serving, signal: AbortSignal): Promise<
       try {
         const result = await readInTime(serving, signal);
         metrics.record(result, clock.wallMs());
-        text = `read the cluster\n${lintText(result, true, false).trimEnd()}`;
+        text = `read the cluster\n${lintText(result, 'quiet').trimEnd()}`;
       } catch (error) {
         signal.throwIfAborted();
         // Later, the same error means that something disappeared, which the metrics must show.

@@ -36,6 +36,9 @@ export function addressAnswer({ faults, checks, warnings }: Report) {
   if (!result || !check) return { answer: 'Not judged', tone: 'open', more: move } as const;
   const stale = warnings?.find(({ id }) => id === 'stale-announced-address');
   const caveat = check.verdict === 'pass' && stale ? `, but see ${stale.id}` : '';
+  // The pod's return may be what failed the fault, as when the pod comes back as a second master.
+  if (check.verdict === 'pass' && moved.some(({ verdict }) => verdict === 'fail'))
+    return { answer: 'Rejoined', more: `${move}; ${check.id} passed${caveat}` };
   return {
     answer: result.answer,
     tone: check.expectedRed || caveat ? ('open' as const) : result.tone,

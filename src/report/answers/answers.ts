@@ -1,5 +1,5 @@
 import { howToAllow } from '../../checker/data/allowed-loss.ts';
-import { traitsOf } from '../../fault/catalogue.ts';
+import { findFault, traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { FaultRecord } from '../../model/fault.ts';
 import { masteredShard, silentFromMs } from '../../model/fault.ts';
@@ -219,7 +219,10 @@ function writeOutage(report: Report): AnswerBody {
     return { answer: 'Not measured', tone: 'open', more: seen };
   }
   const [first, ...others] = faults;
-  const outcome = others.length > 0 ? outcomesText(faults) : first ? outcomeText(first) : '';
+  // A failure's events give the promotion's time, counted from the injection.
+  const isTimed = !report.checks.some(({ seen }) => seen);
+  const outcome =
+    others.length > 0 ? outcomesText(faults) : first ? outcomeText(first, isTimed) : '';
   return {
     answer: markedText(`${rto.atLeast === null ? '' : 'At least '}${formatMs(rto.ms)}`, rto.mark),
     ...(!outageDecided(report.checks) && { tone: 'open' }),
@@ -228,22 +231,34 @@ function writeOutage(report: Report): AnswerBody {
       ...markTexts(report, rto),
       ...outageCaveats(report, rto),
       outcome,
+      ...withoutElection(report),
     ].join('; '),
   };
 }
 
-/**
- * Describes the outage budget. It limits the gap between acknowledged writes, even those that were
- * later lost, so that gap is shown too where it differs from the RTO.
- */
+/** The budget limits the gap between acknowledged writes, even those that were later lost. */
 function gapTexts({ operations }: Report, { ms }: Rto): readonly string[] {
-  const acknowledged = formatMs(operations.longestOutageMs ?? 0);
-  const budget = budgetTexts(operations);
-  if (acknowledged === formatMs(ms)) return budget;
-  const counted = [`${acknowledged} counting writes that were later lost`, ...budget].join(
-    ', with ',
-  );
-  return [`the longest gap between surviving writes of a key (${counted})`];
+  return formatMs(operations.longestOutageMs ?? 0) === formatMs(ms)
+    ? budgetTexts(operations)
+    : [
+        'including the time in which writes were acknowledged and then lost, which no budget counts',
+      ];
+}
+
+/** A handover or a quick return gives a short outage, which says nothing about a lost node. */
+function withoutElection({ verdict, faults }: Report): readonly string[] {
+  const isElected = (fault: FaultRecord): boolean =>
+    (fault.mode === 'promoted' || fault.timeline.promotedMs !== null) &&
+    !fault.handover &&
+    traitsOf(fault).takeover !== 'commanded';
+  if (verdict !== 'pass' || faults.some(isElected)) return [];
+  const [slowest] = faults
+    .flatMap(({ predictedMs }) => predictedMs ?? [])
+    .toSorted((a, b) => b.highMs - a.highMs);
+  if (!slowest) return faults.some(({ handover }) => handover) ? ['no election took place'] : [];
+  return [
+    `no election took place, and the set-up's timers predict ${formatMs(slowest.lowMs)} to ${formatMs(slowest.highMs)} for a lost node`,
+  ];
 }
 
 /** Reports of earlier releases have no budget. */
@@ -264,7 +279,9 @@ function markTexts(report: Report, { mark }: Rto): readonly string[] {
 }
 
 function outageCaveats({ faults }: Report, { atLeast, heldMs }: Rto): readonly string[] {
-  const restarts = faults.every(({ name }) => traitsOf(name).ends === 'exit');
+  const restarts = faults.every(
+    ({ name }) => traitsOf(name).ends === 'exit' && !findFault(name).isAlwaysHeld,
+  );
   const isMeasured = faults.some(({ hold }) => hold === 'none');
   const hint = restarts && !isMeasured ? ' (--hold none measures a plain restart)' : '';
   return [
@@ -289,7 +306,7 @@ function outcomesText(faults: readonly FaultRecord[]): string {
     : countedOutcomes(faults);
 }
 
-function outcomeText(fault: FaultRecord): string {
+function outcomeText(fault: FaultRecord, isTimed: boolean): string {
   if (fault.missed) return outcomeName(fault);
   if (endedByHandover(fault)) return `a planned handover${untested}`;
   const { mode, target, timeline } = fault;
@@ -297,7 +314,7 @@ function outcomeText(fault: FaultRecord): string {
     return `a replica was promoted on command${untested}`;
   }
   const zeroMs = silentFromMs(timeline);
-  if (mode === 'promoted' && timeline.promotedMs !== null && zeroMs !== null) {
+  if (isTimed && mode === 'promoted' && timeline.promotedMs !== null && zeroMs !== null) {
     const afterMs = timeline.promotedMs - zeroMs;
     return afterMs > 0
       ? `a replica was promoted after ${formatMs(afterMs)}`

@@ -9,6 +9,8 @@ import {
 } from '../text/fix-text.ts';
 import { html, type Markup, nothing } from './markup.ts';
 
+const maxOpenLines = 20;
+
 /** A fix below its cause or warning. A folded snippet leaves room on the first screen. */
 export function fixBox(
   fix: Fix | undefined,
@@ -21,7 +23,7 @@ export function fixBox(
   const sentence = html`<b>Fix:</b> ${summary}.${where}`;
   if (!snippet) return html`<div class="fix">${sentence} ${absent}</div>`;
   const block = html`<pre>${snippet.text}</pre>`;
-  return snippetShown === 'open'
+  return snippetShown === 'open' && snippet.text.split('\n').length <= maxOpenLines
     ? html`<div class="fix">${sentence}${block}</div>`
     : html`<details class="fix"><summary>${sentence}</summary>${block}</details>`;
 }

@@ -18,13 +18,7 @@ import { escapedCell, withinLimit } from '../markdown.ts';
 import { markdownTable, terminalTable } from '../tables/tables.ts';
 import { assumptionLines } from '../text/assumptions.ts';
 import { notJudgedText } from '../text/not-judged-text.ts';
-import {
-  inReadingOrder,
-  type Line,
-  labelled,
-  plainText,
-  verdictTones,
-} from '../text/terminal-lines.ts';
+import { type Line, labelled, plainText, verdictTones } from '../text/terminal-lines.ts';
 import { shortWarningLines, warningLines, warningsMarkdown } from '../text/warning-text.ts';
 import { lossMark, verdictMarks } from '../verdict-marks.ts';
 import { isDeciding } from './suite.ts';
@@ -232,7 +226,9 @@ export function suiteLines(
   ];
   return [
     '',
-    ...inReadingOrder(verdict, answer, inReadingOrder(verdict, table, context)),
+    ...answer,
+    ...table,
+    ...context,
     `report: ${reportDir}/report.html, suite.json, summary.md`,
     ...(folder ? [`detail: redis-k8s-chaos check ${shellWord(`${reportDir}/${folder}`)}`] : []),
   ];

@@ -1,5 +1,6 @@
 import { busyHostAdvice } from '../../checker/flag-advice.ts';
 import type { Report } from '../../model/report.ts';
+import { checkTraits } from '../../model/verdict/checks.ts';
 import type { Doubt, Finding } from '../../model/verdict/finding.ts';
 import type { Fix } from '../../model/verdict/fix.ts';
 import { causesOf } from '../causes.ts';
@@ -52,19 +53,21 @@ export function shortCauseLines(report: Report): Line[] {
       .flatMap(({ kind, lines }) => (kind === 'events' ? lines : []))
       .flatMap((line, at) => (at === 0 ? field('seen', line) : labelled(indent, line)));
     const also = others.length > 0 ? ` (also ${checkIdsText(others)})` : '';
+    const checkLines = saysAll
+      ? field('check', `${check.id}${also}: ${id}${text}`)
+      : field('check', `${check.id}${also}: ${shortObservation(check)}`, isFirst ? 3 : 1);
+    // Below the verdict, the events tell what happened. Elsewhere only the check's line does.
+    const isCheckLast = isFirst && isFailed && !saysAll && events.length > 0;
     return [
       ...(isFirst ? [] : ['']),
-      ...(saysAll
-        ? [...field('check', `${check.id}${also}: ${id}${text}`), ...events]
-        : [
-            ...field('check', `${check.id}${also}: ${check.observed}`, isFirst ? 3 : 1),
-            ...events,
-            ...field(isFailed ? 'cause' : 'why', `${id}${text}`),
-          ]),
+      ...(isCheckLast ? [] : checkLines),
+      ...events,
+      ...(saysAll ? [] : field(isFailed ? 'cause' : 'why', `${id}${text}`)),
       ...starvedLines(check),
       ...(isFirst ? seenLines(diagnostics, room.quotedLines) : []),
       ...(fix ? shortFixLines(fix, isFirst ? room.snippetLines : 0) : []),
       ...(check.fix && !fix ? field('fix', 'As above') : []),
+      ...(isCheckLast ? checkLines : []),
     ];
   });
   const rest = checkIdsText(later.flatMap(({ checks }) => checks));
@@ -73,6 +76,13 @@ export function shortCauseLines(report: Report): Line[] {
     ...(later.length > 0 ? field('more', `${later.length} more in the report (${rest})`) : []),
     ...remedyLines(report),
   ];
+}
+
+/** The observation of a loss names single requests, which are detail. */
+function shortObservation({ id, verdict, headline, observed }: Finding): string {
+  return verdict === 'fail' && checkTraits[id].breaks === 'data'
+    ? (headline ?? observed)
+    : observed;
 }
 
 /** The text for a busy host does not say what the set-up did, which may be a real defect. */

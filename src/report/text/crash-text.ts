@@ -16,22 +16,22 @@ function listedFaults({ plan, faults }: Report): readonly FaultRecord[] {
   return isSequence && faults.length <= maxListedFaults ? faults : [];
 }
 
-function labelOf({ name, hold }: FaultRecord): string {
-  return name === defaultFault && hold === 'none' ? 'plain delete' : name;
+function holdText({ name, hold }: FaultRecord): string {
+  return name === defaultFault && hold === 'none' ? ', without a hold' : '';
 }
 
 /** One line for each fault of a sequence with a crash; none for another run. */
 export function sequenceLines(report: Report): readonly string[] {
   return listedFaults(report).map(
     (one) =>
-      `${one.id} ${labelOf(one)} of ${one.target.pod}: ${one.verdict ?? 'not judged'}, ${outcomeName(one)}`,
+      `${one.id} ${one.name} of ${one.target.pod}${holdText(one)}: ${one.verdict ?? 'not judged'}, ${outcomeName(one)}`,
   );
 }
 
 /** ` (process-kill)`, for the headline of such a sequence; empty where no fault is known to have failed. */
 export function failedFaultsSuffix(report: Report): string {
   const failed = listedFaults(report).filter(({ verdict }) => verdict === 'fail');
-  return failed.length === 0 ? '' : ` (${[...new Set(failed.map(labelOf))].join(', ')})`;
+  return failed.length === 0 ? '' : ` (${[...new Set(failed.map(({ name }) => name))].join(', ')})`;
 }
 
 export function failsOnlyInCrash({ plan, faults }: Report): boolean {

@@ -1,5 +1,3 @@
-import type { Verdict } from '../../model/verdict/verdict.ts';
-
 /** A line for a terminal, which colours the `mark` with which it begins. */
 export interface MarkedLine {
   readonly mark: string;
@@ -31,15 +29,6 @@ export const verdictTones = {
   inconclusive: 'open',
   error: 'bad',
 } as const;
-
-/** A pass opens with its verdict. Any other verdict comes last, so that its fix stays on the screen. */
-export function inReadingOrder(
-  verdict: Verdict,
-  answer: readonly Line[],
-  context: readonly Line[],
-): readonly Line[] {
-  return verdict === 'pass' ? [...answer, ...context] : [...context, ...answer];
-}
 
 /** The full width of a result. Commands, paths and snippets may be wider, so that they can be copied. */
 export const resultColumns = 120;

@@ -19,7 +19,7 @@ export function announceFaults(context: TopologyContext): Disposable {
   const headingOf = (id: string, number: number, atUs: number): string => {
     const { minutes = null } = plan.faults;
     const { length } = faultSequence(plan, context.topology, recorder.events);
-    const title = `fault ${number}${minutes === null ? ` of ${length}` : ''}`;
+    const title = `fault ${firstAttemptOf(id)}${minutes === null ? ` (of ${length})` : ''}`;
     if (stepOfNumber(plan.faults, number).overlap) return title;
     beginsUs.push(atUs);
     const eachMs = (nth: number): number => usualMs(beginsUs) ?? predictedMs(context, nth);

@@ -56,7 +56,9 @@ export async function injectFault(
   const risk = await dataLossRisk(context, step, targets);
   if (risk !== null) throw new NoFaultTarget(risk);
   if (number === plainDelete(plan, context.topology, recorder.events)) {
-    progress.say('plain delete (like `kubectl delete pod`): the pod may return before a failover');
+    progress.say(
+      'without a hold, as with `kubectl delete pod`: the pod may return before a failover',
+    );
   }
   const timing = afterBlockedSentinels(faultTiming(context, step.fault, targets), inForce);
   const own = resolveDose(findFault(step.fault), step, timing);
