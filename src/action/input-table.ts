@@ -100,7 +100,7 @@ export const actionInputs: readonly ActionInput[] = [
   ),
   own(
     'fail-on',
-    'what fails the step: failure (a failed check), error (also an error that lint finds; needs the input lint or base) or warning (also any warning)',
+    'what fails the step: failure (a failed check), error (also an error that lint finds; needs the input lint or base) or warning (also a warning of a run or of lint, or an untested part of a change)',
     'failure',
   ),
   own(
