@@ -1,6 +1,8 @@
 import { expect, test, vi } from 'vitest';
+import { lintLive } from '../../../src/api.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { lintCommand } from '../../../src/cli/lint-command.ts';
+import { LiveMetrics } from '../../../src/lint/live/metrics.ts';
 import type { LiveResult } from '../../../src/lint/result.ts';
 import { releasedFiles, shapeOf } from '../../unit/cli/released-fixture.ts';
 import { serveLiveNamespace } from '../support/live-namespace.ts';
@@ -18,4 +20,16 @@ test('lint --live --json has each name, type and finding that 2f699c03 printed f
   const findings = (result: LiveResult) =>
     result.findings.map(({ id, severity, fix }) => `${severity} ${id} ${fix.place.object}`);
   expect(findings(printed)).toEqual(expect.arrayContaining(findings(released)));
+});
+
+test('the metrics have each type, series and value that --serve of f47e1052 had for the same servers', async () => {
+  const released = releasedFiles('f47e1052-metrics')['metrics.txt'] ?? '';
+  await using cleanup = new AsyncDisposableStack();
+  const metrics = new LiveMetrics(null);
+  const readAtS = Number(/timestamp_seconds\{.*\} (.+)/.exec(released)?.[1]);
+  metrics.record(await lintLive({ kubeconfig: await serveLiveNamespace(cleanup) }), readAtS * 1000);
+  const linesOf = (text: string) => text.split('\n').filter((line) => !line.startsWith('# HELP'));
+  expect(linesOf(await metrics.registry.metrics())).toEqual(
+    expect.arrayContaining(linesOf(released)),
+  );
 });

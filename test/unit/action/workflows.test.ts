@@ -143,14 +143,16 @@ test.each(['redis-chaos.yml', 'redis-chaos-nightly.yml'])(
   },
 );
 
-test.each(['redis-chaos.yml', 'redis-chaos-nightly.yml'])(
-  "release 1.5.0's %s uses only inputs and outputs that still exist",
-  (name) => {
-    const text = releasedFiles('2f699c03-init')[`shop/.github/workflows/${name}`] ?? '';
-    const others = complaints('workflows/nightly.yml', text).filter((one) => !/pinned/.test(one));
-    expect(others).toEqual([]);
-  },
-);
+test.each(
+  ['2f699c03', 'f47e1052'].flatMap((release) => [
+    ['redis-chaos.yml', release],
+    ['redis-chaos-nightly.yml', release],
+  ]),
+)('%s of %s uses only inputs and outputs that still exist', (name, release) => {
+  const text = releasedFiles(`${release}-init`)[`shop/.github/workflows/${name}`] ?? '';
+  const others = complaints('workflows/nightly.yml', text).filter((one) => !/pinned/.test(one));
+  expect(others).toEqual([]);
+});
 
 describe('the check', () => {
   const [file = ''] = files;

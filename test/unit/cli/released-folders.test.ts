@@ -28,7 +28,7 @@ const at = (...parts: string[]) => join(runner.dir, ...parts);
 const json = <T>(path: string) => JSON.parse(readFileSync(path, 'utf8')) as T;
 
 /** `suite --topology standalone --only held-delete,plain-delete`; that of 0e00f318 also skipped node-drain. */
-describe.each(['0e00f318', '8d6c3605', '107f281d', '5193963e', 'c087de49', '2f699c03'])(
+describe.each(['0e00f318', '8d6c3605', '107f281d', '5193963e', 'c087de49', '2f699c03', 'f47e1052'])(
   'a suite folder of %s',
   (release) => {
     const unpack = () => unpackReleased(`${release}-suite`, at('suite'));

@@ -20,11 +20,16 @@ const action: { inputs: Record<string, { default?: string }> } = parse(
  * Each folder has an example and what `init` wrote for it. Its faults.json has the faults that the
  * release planned on kind, for a run and for each row of the suite.
  */
-describe.each(['shop', 'sentinel', 'cluster'])('what init of 2f699c03 wrote for %s', (name) => {
+describe.each(
+  ['shop', 'sentinel', 'cluster'].flatMap((name) => [
+    ['2f699c03', name, 'master-delete'],
+    ['f47e1052', name, 'master-delete, process-kill'],
+  ]),
+)('what init of %s wrote for %s', (release, name, faults) => {
   let runner: FakeRunner;
   beforeEach(() => {
     runner = openRunner();
-    process.chdir(join(unpackReleased('2f699c03-init', runner.dir), name));
+    process.chdir(join(unpackReleased(`${release}-init`, runner.dir), name));
   });
   afterEach(() => {
     process.chdir(cwd);
@@ -46,11 +51,13 @@ describe.each(['shop', 'sentinel', 'cluster'])('what init of 2f699c03 wrote for 
   test('the required check plans the same faults', async () => {
     const { plan } = await stepOf('redis-chaos', 'redis-chaos', { base: 'HEAD^1' });
     expect(plan.faults).toEqual(JSON.parse(read('faults.json')).run);
-    expect(faultsText(plan)).toBe('master-delete');
+    expect(faultsText(plan)).toBe(faults);
   });
 
   test('the nightly keeps its rows, claims and faults', async () => {
-    const evaluated = { plan: '.github/redis-chaos.yaml', seed: '' };
+    const { matrix } = parse(read('.github/workflows/redis-chaos-nightly.yml')).jobs.suite.strategy;
+    const { name: _, ...inputs } = matrix.include[0];
+    const evaluated = { ...inputs, seed: '' };
     const { plan, only } = await stepOf('redis-chaos-nightly', 'suite', evaluated);
     const { signal } = new AbortController();
     // Only a plan with steps reports progress here.

@@ -22,7 +22,8 @@ import { releasedFiles, shapeOf, unpackReleased } from './released-fixture.ts';
  * `sentinel` at `--rate 30`, and that of 107f281d is the guide's shop, which fails and has a patch.
  * That of 5193963e is one failover of Sentinels, with the route of a left-out client.
  * That of c087de49 is one failover of `sentinel` at `--rate 30`, as is that of 2f699c03, which was
- * repeated. The drill is examples/restore/drill-sentinel.yaml.
+ * repeated. The drill is examples/restore/drill-sentinel.yaml. That of f47e1052 has
+ * `--crash --confine --rate 30`.
  */
 const releases = [
   ['aa341914', 0],
@@ -36,6 +37,7 @@ const releases = [
   ['c087de49', 0],
   ['2f699c03', 0],
   ['2f699c03-drill', 0],
+  ['f47e1052', 0],
 ] as const;
 
 let dir: string;
@@ -98,7 +100,7 @@ describe.each(releases)('a report of %s', (name, exitCode) => {
 });
 
 describe('check', () => {
-  test.each(['2f699c03', '2f699c03-drill'])('reads all that %s stored', (name) => {
+  test.each(['2f699c03', '2f699c03-drill', 'f47e1052'])('reads all that %s stored', (name) => {
     const folder = unpack(name);
     const again = judgeStored(folder);
     const { plan, faults, warnings } = stored(folder);
@@ -195,6 +197,7 @@ test.each([
   'c087de49',
   '2f699c03',
   '2f699c03-drill',
+  'f47e1052',
 ])('the plan of %s is read', (name) => {
   const { values } = parsePlan(releasedFiles(name)['plan.yaml'] ?? '', 'plan.yaml');
   expect(values.rate).toBe(stored(unpack(name)).plan.load.rate);
