@@ -2,9 +2,11 @@
  * What each check, warning and lint rule can miss or misjudge. `explain` prints these limits,
  * and `npm run docs` writes them into the reference, so they use no Markdown but backticks.
  */
+
 import type { warningCatalogue } from '../checker/warnings/catalogue.ts';
 import type { LimitsById } from '../fault/limits.ts';
 import type { CheckId } from '../model/verdict/checks.ts';
+import { directiveTable } from '../redis/versions.ts';
 
 export const checkLimits: LimitsById<CheckId> = {
   'topology-formed': [
@@ -67,7 +69,7 @@ export const checkLimits: LimitsById<CheckId> = {
   ],
   'routes-kept': [
     "A route shows what the settings allow, and not what the client's library does with them. An address in the image is not seen.",
-    'NetworkPolicies are evaluated on the manifests. Other kinds of policy and meshes are not judged.',
+    'NetworkPolicies are evaluated on the manifests. The rules of other kinds of policy are not read, so a route that one of them selects is unknown. A policy outside your manifests, or in another namespace than both ends, is not seen.',
   ],
   'service-keeps-master': [
     'The check cannot know that a client only reads. Waive it for such a client.',
@@ -100,7 +102,12 @@ export const warningLimits: LimitsById<keyof typeof warningCatalogue> = {
     'A few slow calls among many quick ones give no warning, because a starved host causes the same.',
   ],
   'config-not-loaded': [
-    'The warning needs `CONFIG GET`, and misses a server that loads another file than the mounted one. `--existing` does not look for it.',
+    'The warning needs `CONFIG GET`, and `--existing` does not look for it. A server that loads another file gets `setting-without-effect`.',
+  ],
+  'setting-without-effect': [
+    'The warning needs `CONFIG GET`; without it, the run notes that the settings were not judged. `--existing` does not look for it.',
+    'It compares no `replicaof` or `maxclients`, and of a path or a password only whether the server has one. It misses a setting whose value the server has anyway.',
+    'It misses a variable that holds a bare value, and one from a ConfigMap or Secret that another program gets too.',
   ],
   'snapshot-not-loaded': [
     "The warning needs `CONFIG GET`, `head` in the container, and the server's log from its start. `--existing --assert-only` does not look for it.",
@@ -128,6 +135,13 @@ const knownClients =
 
 /** The ids of lint rules have no type, so a test checks these keys. */
 export const ruleLimits: LimitsById<string> = {
+  'setting-without-effect': [
+    'The rule needs the whole start in the manifests, and knows only common directives. It leaves Sentinels, values from a Secret, and a file beside the loaded one to a run.',
+  ],
+  'unknown-directive': [
+    `The rule needs the official image or Bitnami's, with a tag that pins one of these versions: ${Object.keys(directiveTable.versions).join(', ')}.`,
+    "It judges names, not values. It skips a module's options, a word without a value, a `sentinel` line in a data server's file, and a line that a script may change or leave out.",
+  ],
   'claim-not-writable': [
     'Only a real storage class confirms it, because any user may write to a claim on kind and embedded.',
     'The rule needs a `runAsUser`, so it misses an image that drops root by itself. For `redis:8`, the rule `entrypoint-skips-chown` finds that.',
@@ -177,6 +191,9 @@ export const ruleLimits: LimitsById<string> = {
   ],
   'client-port-wrong': [
     'Lint [reads variables, flags and mounted files](reference/routes.md#what-is-read). It misses an address inside an image or a secret store, and the Services that an operator creates. Run your app to test those.',
+  ],
+  'client-blocked': [
+    'Lint says nothing where a policy of another kind selects the client or Redis, because that policy may allow the connection. A change that brings the block gets `policy-blocks-client` instead.',
   ],
   'client-mode-wrong': [
     "Lint cannot see which client the app's code creates, so it misses a plain client of a cluster. Run your app to test that.",

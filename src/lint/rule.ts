@@ -15,8 +15,12 @@ export interface Problem {
   readonly origin: Origin;
   /** What is wrong. Never quotes a value that could be a secret. */
   readonly message: string;
+  /** The server's predecessor has the same mistake, so a required check does not blame the change. */
+  readonly isOld?: boolean;
   /** Replaces the rule's `confirm`, where the flags depend on the server. */
   readonly confirm?: string;
+  /** Replaces the summary of the rule's fix. */
+  readonly summary?: string;
   /** Text for a change that no edits can show, such as a command to run; null for none. */
   readonly snippet?: Snippet | null;
   /** The rule's remedy does not fit what was found. */

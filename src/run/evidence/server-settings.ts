@@ -7,7 +7,7 @@ import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { serversUnderTest } from '../../source/places.ts';
 import type { TopologyContext } from '../context.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
-import { withUnloadedConfig } from './unloaded-config.ts';
+import { withMissedSettings } from './missed-settings.ts';
 import { listOwnedWorkloads, workloadDigests } from './workload-digests.ts';
 
 type Setting = readonly [name: string, value: string];
@@ -44,7 +44,7 @@ export async function recordSettings(
   context.recorder.record({
     kind: 'server-settings',
     stage,
-    servers: servers.map((one) => withUnloadedConfig(one, declared)),
+    servers: servers.map((one) => withMissedSettings(one, { objects, servers: declared })),
     ...(stage === 'upgraded' && { untried }),
     ...(owned.length > 0 && { digests: workloadDigests(owned, resources, context) }),
   });
