@@ -48,7 +48,7 @@ inputs:
     description: 'which acknowledged writes may be lost (window: those that Redis may lose by design in the fault; strict: none; any: all, as in a cache): window, strict, any (default: window)'
     required: false
   fail-on:
-    description: 'what fails the step: failure (a failed check), error (also an error that lint finds; needs the input lint or base) or warning (also any warning)'
+    description: 'what fails the step: failure (a failed check), error (also an error that lint finds; needs the input lint or base) or warning (also a warning of a run or of lint, or an untested part of a change)'
     required: false
     default: 'failure'
   # The Redis to test
