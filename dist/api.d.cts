@@ -105,7 +105,7 @@ export type ChangeResult = {
       };
       /** The command that would show the effect in a running set-up. */
       readonly confirm: string;
-      /** For a finding about a client, when two releases are compared: whether the first one lacks it. */
+      /** For a client or a directive's name, in a comparison: whether the first release lacks it. */
       readonly isNew?: boolean | undefined;
     }>;
     readonly servers: ReadonlyArray<{
@@ -631,7 +631,7 @@ export type ChangeResult = {
     }> | undefined;
     /** What the check left out. Reports list these under `notJudged`, not here. */
     readonly exemptions?: ReadonlyArray<{
-      readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-unknown" | "route-untimed" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
+      readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-policy" | "route-unknown" | "route-untimed" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
       readonly subject: {
         readonly kind: "address" | "channel" | "data" | "group" | "page" | "probe" | "worker" | "workload";
         readonly name: string;
@@ -1209,7 +1209,7 @@ export type LintFinding = {
   };
   /** The command that would show the effect in a running set-up. */
   readonly confirm: string;
-  /** For a finding about a client, when two releases are compared: whether the first one lacks it. */
+  /** For a client or a directive's name, in a comparison: whether the first release lacks it. */
   readonly isNew?: boolean | undefined;
 };
 
@@ -1387,7 +1387,7 @@ export type Report = {
   readonly checks: ReadonlyArray<CheckResult>;
   readonly superseded?: ReadonlyArray<CheckResult> | undefined;
   readonly notJudged?: ReadonlyArray<{
-    readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-unknown" | "route-untimed" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
+    readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-policy" | "route-unknown" | "route-untimed" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
     readonly check: CheckId;
     readonly subject: {
       readonly kind: "address" | "channel" | "data" | "group" | "page" | "probe" | "worker" | "workload";
@@ -2105,6 +2105,7 @@ export type Report = {
     readonly isPlain: boolean;
     readonly isLoginAssumed: boolean;
     readonly needsClusterClient?: boolean | undefined;
+    readonly unreadPolicies?: ReadonlyArray<string> | undefined;
     readonly before: "broken" | "reads" | "unknown" | "writes";
     readonly after: "broken" | "reads" | "unknown" | "writes" | null;
     readonly detail: string;
@@ -2316,6 +2317,7 @@ export type Report = {
       readonly pods: ReadonlyArray<string>;
     }>;
   };
+  readonly unjudgedSettings?: ReadonlyArray<string> | undefined;
   readonly outsideMasters?: ReadonlyArray<string> | undefined;
   readonly leftOut?: string | undefined;
   readonly leftovers?: ReadonlyArray<string> | undefined;

@@ -41,14 +41,16 @@ test('a missing plan gets the name of a similar file', async () => {
   });
 });
 
-test("a finding's script is a literal block, and the errors come again after it", async () => {
+test("a finding's script is a literal block, and the counts and the errors come first", async () => {
   const result = await lint(shop);
   const { text = '' } =
     result.findings.find(({ id }) => id === 'cluster-cannot-regroup')?.fix.snippet ?? {};
   const script: string = parse(text).command[2];
   expect(script).toContain('exec "$@"');
   expect(text).toContain(`- |\n${script.trimEnd().replace(/^/gm, '    ')}\n`);
-  expect(lintText(result)).toMatch(/\nerror: address-not-announced at .*\n1 error and .*\n$/);
+  expect(lintText(result)).toMatch(
+    /^1 error and .*\nnote: .*\n\n.*: address-not-announced \(error\)\n/,
+  );
 });
 
 test('one mistake has one line and one reason, and a cure that is the whole patch says so', async () => {

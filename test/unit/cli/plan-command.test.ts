@@ -45,7 +45,12 @@ test.skipIf(!(await findOnPath('helm', process.env)))(
       'templates/all.yaml': manifests,
     });
     const given = ['--chart', chart, '--only-redis', '--set'];
-    const linted = await runTool(workspace, ['lint', ...given, 'misspelt=q7Lm2xV9pR4t']);
+    const linted = await runTool(workspace, [
+      'lint',
+      '--verbose',
+      ...given,
+      'misspelt=q7Lm2xV9pR4t',
+    ]);
     expect(linted.stdout).toContain('misspelt=******');
     expect(linted.stdout).not.toContain('q7Lm2xV9pR4t');
     const planned = await runTool(workspace, [

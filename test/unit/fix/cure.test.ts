@@ -148,7 +148,7 @@ describe("the owner's decision", () => {
     expect(added(result.patch)).not.toContain('999');
     expect(whyLeft(result, 'entrypoint-skips-chown')).toContain('OpenShift');
     expect(plainText(fixResultLines(result))).toMatch(
-      /^Answer this first\n {2}Does the new claim of kv work.*\nINCONCLUSIVE: /s,
+      /^INCONCLUSIVE: .*?\n\nAnswer this first\n {2}Does the new claim of kv work/s,
     );
   });
 

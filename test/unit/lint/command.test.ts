@@ -55,6 +55,8 @@ function standIn(program: string, head = ''): void {
 test('the text has the place, the rule, the fix and the run that confirms it', async () => {
   expect(await lint('--manifests', file)).toBe(0);
   expect(runner.log().split('\n')).toEqual([
+    '1 error and 0 warnings in 1 Redis workload',
+    '',
     `${file}:${line} (ConfigMap redis): persistence-off (error)`,
     expect.stringContaining('writes are not saved to /data'),
     '  fix: Turn on the append-only file',
@@ -64,12 +66,10 @@ test('the text has the place, the rule, the fix and the run that confirms it', a
     '         appendonly yes',
     `  confirm: redis-k8s-chaos run --manifests '${file}' --fault master-delete --hold none`,
     '',
-    '1 error and 0 warnings in 1 Redis workload',
-    '',
   ]);
 });
 
-test('a warning is marked, and only a terminal folds its long snippet', async () => {
+test('a warning has three lines, and its snippet only with --verbose', async () => {
   const [found] = await findings('--manifests', file);
   const fix = { ...found.fix, snippet: { text: Array(36).fill('echo').join('\n') } };
   const result = {
@@ -77,10 +77,8 @@ test('a warning is marked, and only a terminal folds its long snippet', async ()
     suppressed: [],
     findings: [{ ...found, severity: 'warning', fix }],
   };
-  expect(lintText(result).match(/echo/g)).toHaveLength(36);
-  expect(lintText(result, false, true)).toMatch(
-    / \(warning\)\n.*\n {2}fix: .*\n.*has 36 lines.*\n {2}confirm/,
-  );
+  expect(lintText(result, 'verbose').match(/echo/g)).toHaveLength(36);
+  expect(lintText(result)).toMatch(/ \(warning\)\n.*\n {2}fix: .*\n\n--verbose adds .*\n$/);
 });
 
 test('--fail-on warning exits with 1 only for a finding that is not suppressed', async () => {
@@ -96,7 +94,9 @@ test('a note names a server whose settings are hidden', async () => {
     '--manifests',
     write('hidden.yaml', manifestText({ conf: ['include /etc/other.conf'] })),
   );
-  expect(runner.log()).toMatch(/^note: StatefulSet redis, container redis: .* hides its settings/);
+  expect(runner.log()).toMatch(
+    /^0 warnings.*\nnote: StatefulSet redis, container redis: .* hides its settings/,
+  );
 });
 
 test('--annotations prints workflow commands, with paths in the workspace', async () => {

@@ -60,9 +60,9 @@ test('an error comes first and is marked, also in SARIF', async () => {
   const sarif = join(runner.dir, 'lint.sarif');
   await lint('--manifests', fileWith(broken), '--quiet', '--sarif', sarif);
   expect(runner.log().trimEnd().split('\n')).toEqual([
+    '1 error and 1 warning in 1 Redis workload',
     expect.stringContaining(': server-daemonizes (error): '),
     expect.stringContaining(': aof-never-synced (warning): '),
-    '1 error and 1 warning in 1 Redis workload',
   ]);
   expect(JSON.parse(readFileSync(sarif, 'utf8')).runs[0].results).toMatchObject([
     { level: 'error' },
@@ -70,9 +70,9 @@ test('an error comes first and is marked, also in SARIF', async () => {
   ]);
 });
 
-test('the last line says how many servers were not checked', async () => {
+test('the first line says how many servers were not checked', async () => {
   await lint('--manifests', fileWith(['include /etc/other.conf']));
-  expect(runner.log().trimEnd().split('\n').at(-1)).toMatch(
+  expect(runner.log().trimEnd().split('\n')[0]).toMatch(
     /^0 warnings in 1 Redis workload; only a run can check the hidden settings of 1 workload/,
   );
 });

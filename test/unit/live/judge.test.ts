@@ -303,7 +303,7 @@ test('text and SARIF name the namespace, and a row ends with its rehearsal', asy
   expect(rowsText(result)).toMatch(
     /data: +9 MiB of 100 MiB\n.*\n.*NO; .*\n.*init --live --context prod --namespace shop --selector app=redis\n/,
   );
-  expect(lintText(result, true)).toContain(
+  expect(lintText(result, 'quiet')).toContain(
     'StatefulSet redis in namespace shop: cannot-fail-over (error)',
   );
   expect(JSON.stringify(sarifOf(result, '/'))).toContain('no-file/shop/StatefulSet/redis');

@@ -269,7 +269,7 @@ test.each([
 test('lint names namespaces only where the servers are in several', () => {
   const within = (namespace: string) =>
     statefulSet('redis', 6, 'redis-server --cluster-enabled yes', { namespace });
-  const text = lintText(lintObjects([within('shop'), within('pay')]), true);
-  expect(text).toMatch(/StatefulSet redis in namespace pay: .*in 2 Redis workloads/s);
-  expect(lintText(lintObjects([within('shop')]), true)).not.toContain('in namespace');
+  const text = lintText(lintObjects([within('shop'), within('pay')]), 'quiet');
+  expect(text).toMatch(/in 2 Redis workloads.*StatefulSet redis in namespace pay: /s);
+  expect(lintText(lintObjects([within('shop')]), 'quiet')).not.toContain('in namespace');
 });

@@ -9,7 +9,11 @@ describe('a pass', () => {
   const back = { mode: 'restarted', timeline: { ...faultOf({}).timeline, promotedMs: null } };
   const outageOf = (faults, verdict = 'pass') =>
     answers(
-      reportOf({ verdict, faults: faults.map((one) => faultOf({ predictedMs, ...one })) }),
+      reportOf({
+        verdict,
+        operations: { ...reportOf({}).operations, longestOutageMs: 2000 },
+        faults: faults.map((one) => faultOf({ predictedMs, ...one })),
+      }),
       null,
     ).find(({ topic }) => topic === 'outage').more;
 

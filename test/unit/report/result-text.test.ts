@@ -38,9 +38,9 @@ test('a pass keeps every warning, loss, stand-in and gap, in lines of at most 12
   expect(text.split('\n').filter((line) => line.length > 120)).toEqual([]);
 });
 
-test('a failure has its warnings first, so that its fix stays on the screen', () => {
+test('a failure opens with its verdict, and its warnings follow', () => {
   const warnings = [{ id: 'a', message: 'risk', evidence: [] }];
-  expect(resultText(reportOf({ verdict: 'fail', warnings }), 'r')).toMatch(/WARN.*^FAIL {2}/ms);
+  expect(resultText(reportOf({ verdict: 'fail', warnings }), 'r')).toMatch(/^\nFAIL {2}.*WARN/s);
 });
 
 test('a pass shows only the routes with a problem, under a title and below the verdict', () => {
@@ -52,7 +52,7 @@ test('a pass shows only the routes with a problem, under a title and below the v
   const shown = text('pass', route('job', 'writes', 'reads'), route('cron', 'broken', 'broken'));
   expect(shown).toMatch(/PASS.*Your clients' routes.*job.*cron/s);
   expect(shown).not.toMatch(/web|exporter/);
-  expect(text('fail')).toMatch(/Your clients' routes.*web.*FAIL/s);
+  expect(text('fail')).toMatch(/FAIL.*Your clients' routes.*web/s);
 });
 
 test('a cause with a fix comes before failures without one, and the patch does not repeat it', () => {

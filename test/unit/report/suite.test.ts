@@ -132,9 +132,9 @@ describe('the table', () => {
   ]);
 
   test('shows an excused failure as failed, and every reason', () => {
-    expect(suiteText(suite, 'out').split('\n').slice(3, 14)).toEqual([
-      'NOTE  c: its reason',
-      'NOTE  d: slots-covered: down',
+    expect(suiteText(suite, 'out').split('\n').slice(1, 14)).toEqual([
+      'FAIL  1 passed, 1 failed, 1 skipped, 1 failed (not claimed); never recovered from d',
+      '  - b: counter-continuity: 12 <b>lost</b> | gone',
       '',
       'Fault  Outcome               Write outage (RTO)  Acknowledged writes lost (RPO)  Time degraded',
       'a      passed                7.2s                0                               15.0s',
@@ -142,8 +142,10 @@ describe('the table', () => {
       'c      skipped               –                   –                               –',
       'd      failed (not claimed)  at least 7.2s       not measured                    not recovered',
       '',
-      'FAIL  1 passed, 1 failed, 1 skipped, 1 failed (not claimed); never recovered from d',
-      '  - b: counter-continuity: 12 <b>lost</b> | gone',
+      expect.stringContaining('cluster on kind'),
+      expect.stringContaining('are not claimed'),
+      'NOTE  c: its reason',
+      'NOTE  d: slots-covered: down',
     ]);
   });
 
@@ -177,7 +179,7 @@ describe('the table', () => {
     expect(suiteMarkdown(warned)).toMatch(/^## ⚠️ Pass, 1 warning: 2 passed/);
     expect(suitePage(warned)).toContain('<span class="verdict lossy">PASS, 1 warning</span>');
     const failed = suiteOf([ran('a', { ...lossy, warnings })]);
-    expect(suiteText(failed, 'out')).toMatch(/WARN.*Outcome.*^FAIL {2}/ms);
+    expect(suiteText(failed, 'out')).toMatch(/^FAIL {2}.*Outcome.*WARN/ms);
   });
 
   test('a pass that lost writes says so in its headline, in a warning colour', () => {

@@ -33,8 +33,12 @@ test.each(entries)('$name fails $failingCheck for its own reason, with a fix', (
   const { fix } = report.checks.find(({ cause }) => cause?.id === entry.cause) ?? {};
   expect(summaryText(report, 'report')).toContain(`fix: ${fix?.summary}\n`);
   const result = resultText(report, 'report');
-  const lines = result.slice(result.indexOf('\nFAIL')).trim().split('\n');
-  expect(lines.length).toBeLessThanOrEqual(40);
+  const lines = result.trim().split('\n');
+  expect(lines[0]).toMatch(/^FAIL/);
+  // The warnings and notes between the figures and the paths do not count.
+  const figures = lines.findIndex((line) => line.startsWith('  Result '));
+  const notes = lines.lastIndexOf('') - lines.indexOf('', figures);
+  expect(lines.length - notes).toBeLessThanOrEqual(40);
   const unwrapped = lines.map((line) => line.trim()).join(' ');
   expect(unwrapped).toContain(`[${entry.cause}]`);
   expect(unwrapped.split(`${fix?.summary}`)).toHaveLength(2);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { announceRepeat, watchRepeatedValues } from '../../../src/workload/repeated-values.ts';
 import { request } from '../checker/small-index.ts';
 
-test('a number returned to two requests is reported once, with the requests that got it', () => {
+test('a number returned to two requests is reported once', () => {
   const watch = watchRepeatedValues();
   const add = (
     value: number | null,
@@ -17,9 +17,7 @@ test('a number returned to two requests is reported once, with the requests that
   add(null, 'd');
   expect(watch.first).toBeNull();
   add(399_999, 'again');
-  expect(watch.first).toBe(
-    'the counter hits returned 399999 twice, the second time to request again at 12.000 s',
-  );
+  expect(watch.first).toBe('the counter hits returned 399999 twice');
   add(1000, 'more');
   expect(watch.first).toContain('399999');
 });

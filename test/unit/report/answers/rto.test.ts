@@ -36,7 +36,7 @@ describe('a master that is cut off and acknowledges writes that it then loses', 
     expect(longestOutageMs).toBeLessThan(untilPromotionMs);
     expect(rtoOf(partition)?.ms).toBeGreaterThanOrEqual(untilPromotionMs);
     expect(rtoOf(partition)).toMatchObject({ atLeast: null, heldMs: null });
-    expect(shown(partition)?.more).toContain('between surviving writes');
+    expect(shown(partition)?.more).toContain('acknowledged and then lost');
   });
 
   test('keeps the outage that the budget judges', () => {
