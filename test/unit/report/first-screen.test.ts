@@ -12,7 +12,7 @@ describe('a pass', () => {
       reportOf({
         verdict,
         operations: { ...reportOf({}).operations, longestOutageMs: 2000 },
-        faults: faults.map((one) => faultOf({ predictedMs, ...one })),
+        faults: faults.map((one) => ({ ...faultOf({}), predictedMs, ...one })),
       }),
       null,
     ).find(({ topic }) => topic === 'outage').more;
