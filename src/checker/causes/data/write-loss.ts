@@ -70,7 +70,7 @@ function ofOtherFiles({ loss, wiped, persistence }: CauseContext): Advice | null
   if (loss.successor.server.pod === loss.writer.server.pod) return null;
   const couldSave = persistence.appendOnly || traitsOf(loss.fault).losses === 'none';
   const summary =
-    'After a restart of all pods, let the others wait for the last master: a replica must not be promoted before it has synced, as in the shipped sentinel-hardened.yaml';
+    'After a restart of all pods, let the others wait for the last master: a replica must not be promoted before it has synced, as in the shipped hardened set-ups';
   return couldSave ? { summary, at: inWorkload } : null;
 }
 
