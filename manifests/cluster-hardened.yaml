@@ -66,6 +66,11 @@ data:
       echo 'the password in the Secret is empty or has a line break' >&2
       exit 1
     fi
+    # confirm.sh could not lift its fence, and a restarted master would refuse writes for ever.
+    if grep -qiE '^ *rename-command +"?config' /conf/redis.conf; then
+      echo 'these scripts need CONFIG; deny it to your clients with an ACL user instead' >&2
+      exit 1
+    fi
     quoted=$(printf %s "$REDISCLI_AUTH" | sed 's/[\"]/\\&/g')
     other=$(printf %s "${OTHER_PASSWORD:-}" | sed 's/[\"]/\\&/g')
 

@@ -41,8 +41,7 @@ export interface LiveRedis {
   readonly services: readonly LiveService[];
   /** The ready addresses of each Service that should lead to the master alone. */
   readonly masterServices: ReadonlyMap<string, readonly string[]>;
-  /** Why a Service that is meant for these servers or Sentinels reaches none, for each such Service. */
-  readonly brokenServices: readonly string[];
+  readonly brokenServices: readonly BrokenService[];
   /** Of all masters together; null when one may be unread. */
   readonly dataBytes: number | null;
   /** The zones of its pods' nodes; empty when unknown. */
@@ -57,6 +56,13 @@ export interface LiveService {
   readonly leadsToData: boolean;
   /** Whether it may lead each connection of one client to another pod. */
   readonly isBalanced: boolean;
+}
+
+/** A Service with the port of the servers or Sentinels that reaches none of them. */
+export interface BrokenService {
+  readonly text: string;
+  /** False if nobody may use the Service, or if a sidecar may answer. */
+  readonly isSure: boolean;
 }
 
 /** A workload that has connections to a Redis. */

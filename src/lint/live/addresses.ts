@@ -9,12 +9,18 @@ import { isName } from '../../topology/host.ts';
 import { answersIn } from '../../topology/state.ts';
 import { addressOf, ownNode, sentinelEntries } from './state.ts';
 
+/** The pod and the Service in a name that the cluster's DNS would look up in this namespace. */
+function localName(redis: LiveRedis, host: string): Record<'pod' | 'service', string> | null {
+  const [pod = '', service, namespace = redis.namespace, zone = 'svc'] = host.split('.');
+  return service && namespace === redis.namespace && zone === 'svc' ? { pod, service } : null;
+}
+
 /** The pod's IP address, or its name under one of its Services. */
-export function isOwnHost({ services }: LiveRedis, { pod }: LiveServer, host: string): boolean {
-  const [name, service] = host.split('.');
-  return (
-    pod.ips.includes(host) || (name === pod.name && services.some((one) => one.name === service))
-  );
+export function isOwnHost(redis: LiveRedis, { pod }: LiveServer, host: string): boolean {
+  const local = localName(redis, host);
+  const isOwnName =
+    local?.pod === pod.name && redis.services.some(({ name }) => name === local.service);
+  return isOwnName || pod.ips.includes(host);
 }
 
 /** Where a node of a Redis Cluster sends the clients of its slots. */
@@ -68,15 +74,14 @@ export function unresolvableNames(redis: LiveRedis): readonly string[] {
     ...answersIn(redis.world).servers.flatMap(({ slots }) => slots.flatMap(({ nodes }) => nodes)),
   ];
   return announced.flatMap(({ ip: host }) => {
-    const [pod = '', service, namespace = redis.namespace, zone = 'svc'] = host.split('.');
-    const isOwn =
-      namespace === redis.namespace &&
-      zone === 'svc' &&
-      redis.servers.some((one) => one.pod.name === pod);
+    const local = localName(redis, host);
+    if (!local) return [];
+    const { pod, service } = local;
+    const isOwn = redis.servers.some((one) => one.pod.name === pod);
     const isSelected = redis.services.some(
       ({ name, pods }) => name === service && pods.includes(pod),
     );
-    return service && isOwn && !isSelected
+    return isOwn && !isSelected
       ? `clients are sent to ${host}, but no Service ${service} selects ${pod}`
       : [];
   });

@@ -162,7 +162,20 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
       summary:
         "Correct the Service's selector or targetPort, or the pods' readiness; delete a Service that nobody uses",
     },
-    check: ({ brokenServices }) => brokenServices,
+    check: ({ brokenServices }) =>
+      brokenServices.flatMap(({ text, isSure }) => (isSure ? text : [])),
+  },
+  {
+    id: 'service-may-reach-no-server',
+    severity: 'warning',
+    description:
+      "with --live, a Service for Redis's port selects no pod but may be unused, or leads to a port that only a sidecar can have",
+    fix: {
+      summary:
+        "Correct the Service, or delete it if nobody uses it; declare a sidecar's port in its container",
+    },
+    check: ({ brokenServices }) =>
+      brokenServices.flatMap(({ text, isSure }) => (isSure ? [] : text)),
   },
   ...violationRules,
   {

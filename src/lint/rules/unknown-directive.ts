@@ -116,10 +116,16 @@ export const unknownDirectiveRule: LintRule = {
       isOld,
       // Nothing shows whether the value of an unknown directive is a secret.
       snippet: null,
-      message: `the ${server.kind === 'data' ? 'server' : 'Sentinel'} exits at its start: ${title} does not know the directive ${name}${doubt}${hint}`,
+      message: `the ${server.kind === 'data' ? 'server' : 'Sentinel'} exits at its start: ${title} does not know the directive ${isShowable(name) ? name : 'in this line'}${doubt}${hint}`,
     };
   },
 };
+
+/** A line may be the rest of a wrapped password, so a name is shown only if it begins like a directive. */
+function isShowable(name: string): boolean {
+  const start = (text: string): string => text.split(/[-_ =]/)[0] ?? '';
+  return [...versionsByDirective.keys()].some((known) => start(known) === start(name));
+}
 
 /** An old mistake must not hide one that a change adds. */
 function firstUnknown(

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { countHeldClients } from '../../../src/live/read/held-clients.ts';
 import { changed, saying } from '../topology/cluster-world.ts';
 import { podOf, sentinelView, worldOf } from '../topology/replication-world.ts';
-import { judged, mib, statefulSet } from './cluster.ts';
+import { judged, judgedTogether, mib, namespaceOf, namespaceWith, statefulSet } from './cluster.ts';
 import {
   allSay,
   cluster,
@@ -31,9 +31,16 @@ describe('a Service', () => {
     metadata: { name },
     spec: { selector, ports: [{ port, ...more }] },
   });
-  const flawOf = async (objects, world = sentinels) =>
-    ofState(await judged(world, { objects })).find(({ id }) => id === 'service-reaches-no-server')
-      ?.message;
+  const flawOf = async (objects, world = sentinels, sidecar?) => {
+    const read = namespaceOf(world, { objects });
+    const { containers } = read.objects[0].spec.template.spec;
+    if (sidecar) containers.push({ name: 'side', image: 'side:1', ...sidecar });
+    const again = namespaceWith('shop', read.objects, read.redises[0].servers);
+    const found = ofState(await judgedTogether([again])).find(({ id }) =>
+      id.startsWith('service-'),
+    );
+    return found && `${found.severity}: ${found.message}`;
+  };
   const own = { app: 'redis' };
   const working = service('data', own, 6379);
   const client = statefulSet('web', 1, 'web');
@@ -47,23 +54,27 @@ describe('a Service', () => {
     [
       'for the Sentinels without pods',
       [working, service('s', { app: 'typo' }, 26379)],
-      /s selects no pod, with app=typo/,
+      /^error.*s selects no pod, with app=typo/,
     ],
     [
       'that is the only way to the master',
       [service('old', { app: 'typo' }, 6379)],
-      /old selects no pod/,
+      /^warning.*old selects no pod/,
     ],
     [
       'that a workload names',
       [working, client, service('old', { app: 'typo' }, 6379)],
-      /old selects no pod/,
+      /^error.*old selects no pod/,
     ],
-    ['to a closed port', [service('data', own, 6379, { targetPort: 6380 })], /targetPort 6380/],
+    [
+      'to a closed port',
+      [service('data', own, 6379, { targetPort: 6380 })],
+      /^error.*targetPort 6380/,
+    ],
     [
       'to a port name that no pod has',
       [service('data', own, 6379, { targetPort: 'db' })],
-      /targetPort db/,
+      /^error.*targetPort db/,
     ],
   ])('%s is broken', async (_, objects, message) => {
     expect(await flawOf(objects)).toMatch(message);
@@ -80,6 +91,14 @@ describe('a Service', () => {
     ['for a role that nobody has', [service('readers', { ...own, role: 'replica' }, 6379)]],
   ])('%s is not', async (_, objects) => {
     expect(await flawOf(objects)).toBeUndefined();
+  });
+
+  test('may lead to a port that a sidecar does not declare', async () => {
+    const beside = (sidecar) =>
+      flawOf([service('data', own, 6379, { targetPort: 6380 })], sentinels, sidecar);
+    expect(await beside({ ports: [{ containerPort: 9121 }] })).toMatch(/^warning/);
+    expect(await beside({ ports: [{ containerPort: 6380 }] })).toBeUndefined();
+    expect(await beside({})).toBeUndefined();
   });
 
   test('needs a ready pod, unless it publishes the others', async () => {
@@ -114,6 +133,15 @@ describe('the address that a Cluster node announces', () => {
   test('may have any port on which the server listens', async () => {
     const setup = on([shards[masterAt].pod], { info: { listener1: 'name=tls,bind=*,port=6380' } });
     expect(await failoverIn(announcing(masterAt, { port: 6380 }), setup)).toEqual(yes);
+  });
+
+  test("may have another port under an outside name that begins like the pod's", async () => {
+    const at = (domain) =>
+      failoverIn(
+        announcing(masterAt, { ip: `${shards[masterAt].pod}.redis.${domain}`, port: 30001 }),
+      );
+    expect(await at('example.com')).toEqual(yes);
+    expect(await at('shop.svc')).toEqual(answer('no', /:30001, but listens/));
   });
 
   test('is named as untried where it is a name outside the pods', async () => {
@@ -253,7 +281,10 @@ describe('a voter', () => {
       answer('no', /announce 0\.0\.0\.0:26379/),
     );
     expect(await failoverIn(at('10.96.0.7'), linked(ids))).toEqual(yes);
-    expect(await failoverIn(sentinels, linked([]))).toEqual(yes);
+    const named = allSay((own) => ({
+      sentinels: own.sentinels.map((one) => ({ ...one, ip: one.ip.replace('.ns.', '.shop.') })),
+    }));
+    expect(await failoverIn(named, linked([]))).toEqual(yes);
   });
 });
 
