@@ -305,3 +305,6 @@ function secondsFieldMs(fields: JsonMap, field: string, defaultSeconds: number):
   const value = fields[field];
   return 1000 * (typeof value === 'number' && value !== 0 ? value : defaultSeconds);
 }
+
+/** The longest wait of a run for a liveness probe to begin, ms. */
+export const maxLivenessDelayMs = 60_000;

@@ -257,7 +257,7 @@ function withoutElection({ verdict, faults }: Report): readonly string[] {
     .toSorted((a, b) => b.highMs - a.highMs);
   if (!slowest) return faults.some(({ handover }) => handover) ? ['no election took place'] : [];
   return [
-    `no election took place, and the set-up's timers predict ${formatMs(slowest.lowMs)} to ${formatMs(slowest.highMs)} for a lost node`,
+    `no election took place; if one succeeds, the set-up's timers predict ${formatMs(slowest.lowMs)} to ${formatMs(slowest.highMs)} for a lost node`,
   ];
 }
 

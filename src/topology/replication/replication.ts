@@ -170,7 +170,11 @@ function failureState(
 ): 'suspected' | 'failed' | null {
   const down = (sentinel?.masters ?? [])
     .flatMap((master) => [master, ...master.replicas])
-    .filter(({ flags }) => flags.includes('s_down') || flags.includes('o_down'));
+    // During a commanded failover, Valkey's Sentinel briefly marks the master that has stepped down.
+    .filter(
+      ({ flags }) =>
+        flags.includes('o_down') || (flags.includes('s_down') && !flags.includes('force_failover')),
+    );
   if (down.length === 0) return null;
   const { podAt } = replicationSnapshot(before, null);
   const flags = down

@@ -166,3 +166,17 @@ test.each(['Job', 'Deployment'])("a %s of the user's keeps the real delays", (ki
   expect(mayProbeEarly(plan, ofApp)).toBe(true);
   expect(mayProbeEarly(plan, { ...ofApp, app: { service: 'app', own: false } })).toBe(false);
 });
+
+test.each([
+  [60, true],
+  [61, false],
+])(
+  'a liveness probe with a delay of %i s allows early probes: %s',
+  (initialDelaySeconds, allows) => {
+    const setup = deployed();
+    const [server] = setup.objects.find(({ kind }) => kind === 'StatefulSet').spec.template.spec
+      .containers;
+    server.livenessProbe = { tcpSocket: { port: 6379 }, initialDelaySeconds };
+    expect(mayProbeEarly(plan, setup)).toBe(allows);
+  },
+);

@@ -512,6 +512,8 @@ describe('a Sentinel’s view', () => {
     [['master'], null],
     [['master', 's_down'], 'suspected'],
     [['master', 'o_down', 's_down'], 'failed'],
+    [['force_failover', 'master', 's_down'], null],
+    [['force_failover', 'master', 'o_down', 's_down'], 'failed'],
   ])('of the victim: %s is %s', (flags, moment) => {
     const before = worldOf();
     expect(sentinel.failureState(sentinelView(1, 0, { flags }), target, before)).toBe(moment);

@@ -1,5 +1,6 @@
 import {
   livenessAttemptMs,
+  maxLivenessDelayMs,
   type PendingProbe,
   type ProbedPeriod,
   pendingLiveness,
@@ -12,8 +13,6 @@ import type { InjectedFault } from '../../injected-fault.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { withoutPassed } from './probe-counters.ts';
 
-/** The longest wait for a liveness probe to begin, ms. */
-const maxDelayMs = 60_000;
 /** How long a failing probe is watched: six attempts, ten seconds apart, and a restart. */
 const maxWaitMs = 90_000;
 const pollIntervalMs = 500;
@@ -39,7 +38,7 @@ const killOnFullDiskMs = 300_000;
  */
 const killMs = 30_000;
 /** The most that `outlastLivenessProbes` adds to a hold. */
-export const longestProbeHoldMs = maxDelayMs + killOnFullDiskMs;
+export const longestProbeHoldMs = maxLivenessDelayMs + killOnFullDiskMs;
 
 /** Waits until the targets' liveness probes have passed under the fault, or had them killed. */
 export async function outlastLivenessProbes(
@@ -87,7 +86,7 @@ async function awaitFirstAttempt(
 ): Promise<void> {
   const { recorder, clock, signal } = context;
   const own = await podsOf(context, uids);
-  const attemptMs = Math.min(maxDelayMs, Math.max(0, ...own.map(livenessAttemptMs)));
+  const attemptMs = Math.min(maxLivenessDelayMs, Math.max(0, ...own.map(livenessAttemptMs)));
   await clock.sleep(Math.max(0, attemptMs - (recorder.nowUs() - sinceUs) / 1000), signal);
 }
 
@@ -119,7 +118,7 @@ export async function awaitLivenessProbes(
     const nowMs = clock.wallMs();
     tooLate = pending.filter(
       ({ state, untilMs }) =>
-        (state === 'delayed' && untilMs - startMs > maxDelayMs) ||
+        (state === 'delayed' && untilMs - startMs > maxLivenessDelayMs) ||
         (state === 'unreported' && !held && untilMs - startMs > waitMs) ||
         nowMs - startMs > waitMs,
     );

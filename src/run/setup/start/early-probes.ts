@@ -1,6 +1,9 @@
 /** The run's side of the shortcut that tries startup and readiness probes within their delay. */
+import { maxLivenessDelayMs } from '../../../expectations/liveness.ts';
+import { containersIn } from '../../../kube/resolved/containers.ts';
 import { isWorkload } from '../../../kube/resolved/objects.ts';
 import type { RunEvent } from '../../../model/event.ts';
+import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
@@ -16,10 +19,18 @@ const attemptMs = 120_000;
 
 /** False where the install is the subject, has a deadline, or starts a client of the user's. */
 export function mayProbeEarly({ faults, assert, setup: given }: Plan, setup: Deployed): boolean {
-  return !faults.assertOnly && assert.greenWithinMs == null && !given.steps && !hasClients(setup);
+  if (faults.assertOnly || assert.greenWithinMs != null || given.steps) return false;
+  return !hasClients(setup) && !setup.objects.filter(isWorkload).some(hasLateLiveness);
 }
 
 type Deployed = Pick<Setup, 'objects' | 'selector' | 'app'>;
+
+/** The shortcut leaves the pods young, so the faults would come before such a probe begins. */
+function hasLateLiveness(workload: KubeObject): boolean {
+  return containersIn(workload).some(
+    ({ spec }) => 1000 * Number(asMap(spec.livenessProbe).initialDelaySeconds) > maxLivenessDelayMs,
+  );
+}
 
 /** An early Service may harm an app or a Job in a way that shows only after the install. */
 function hasClients(setup: Deployed): boolean {
