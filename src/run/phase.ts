@@ -27,9 +27,9 @@ const labels: Readonly<Record<PhaseName, string>> = {
   dispose: 'cleaning up',
 };
 
-/** `f2.3` as `fault 2, attempt 3`. */
+/** `f2.3` as `fault f2, attempt 3`. */
 function faultTitle(id: string): string {
-  return id.replace(/^f(?=\d)/, 'fault ').replace('.', ', attempt ');
+  return id.replace(/^(?=f\d)/, 'fault ').replace('.', ', attempt ');
 }
 
 /** Runs one step of the scenario and records its beginning and its end, even when it fails. */

@@ -90,7 +90,7 @@ export function notInjectedFindings({ plan, topology, events }: RunIndex): reado
     verdict: 'inconclusive',
     doubt: 'unobserved',
     expected: 'every fault of the plan is injected',
-    observed: `fault ${number} (${faultSequence(plan, topology, events).stepOf(number).fault}) was not injected: ${reason}`,
+    observed: `fault f${number} (${faultSequence(plan, topology, events).stepOf(number).fault}) was not injected: ${reason}`,
     evidence: [],
   }));
 }

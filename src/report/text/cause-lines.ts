@@ -57,17 +57,18 @@ export function shortCauseLines(report: Report): Line[] {
       ? field('check', `${check.id}${also}: ${id}${text}`)
       : field('check', `${check.id}${also}: ${shortObservation(check)}`, isFirst ? 3 : 1);
     // Below the verdict, the events tell what happened. Elsewhere only the check's line does.
-    const isCheckLast = isFirst && isFailed && !saysAll && events.length > 0;
+    const opensWithEvents = isFirst && isFailed && events.length > 0;
     return [
       ...(isFirst ? [] : ['']),
-      ...(isCheckLast ? [] : checkLines),
-      ...events,
+      ...(opensWithEvents
+        ? [...events, ...(saysAll ? checkLines : [])]
+        : [...checkLines, ...events]),
       ...(saysAll ? [] : field(isFailed ? 'cause' : 'why', `${id}${text}`)),
       ...starvedLines(check),
       ...(isFirst ? seenLines(diagnostics, room.quotedLines) : []),
       ...(fix ? shortFixLines(fix, isFirst ? room.snippetLines : 0) : []),
       ...(check.fix && !fix ? field('fix', 'As above') : []),
-      ...(isCheckLast ? checkLines : []),
+      ...(opensWithEvents && !saysAll ? checkLines : []),
     ];
   });
   const rest = checkIdsText(later.flatMap(({ checks }) => checks));

@@ -115,7 +115,7 @@ export async function pause(
 ): Promise<void> {
   const pauseMs = stepOfNumber(plan.faults, number).pauseMs + jitterMs(plan, number);
   if (pauseMs === 0) return;
-  progress.status(`${formatMs(pauseMs)} until fault ${number}`);
+  progress.status(`${formatMs(pauseMs)} until fault f${number}`);
   await clock.sleep(pauseMs, signal);
 }
 

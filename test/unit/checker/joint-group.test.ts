@@ -167,7 +167,7 @@ test('a step that was not injected is named, and is no pass', () => {
   expect(
     notInjectedFindings(runOf([at(0, { kind: 'not-injected', number: 2, reason: 'why' })])),
   ).toMatchObject([
-    { verdict: 'inconclusive', observed: 'fault 2 (master-delete) was not injected: why' },
+    { verdict: 'inconclusive', observed: 'fault f2 (master-delete) was not injected: why' },
   ]);
 });
 

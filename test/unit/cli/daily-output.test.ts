@@ -74,7 +74,7 @@ test('the progress spells a fault out, and the events keep its id', async () => 
   const context = { progress: { phase: note }, recorder: { record: note } };
   await phase(context as never, 'heal', async () => {}, 'f2.3');
   expect(seen.slice(0, 2)).toMatchObject([
-    'fault 2, attempt 3: ending the fault',
+    'fault f2, attempt 3: ending the fault',
     { faultId: 'f2.3' },
   ]);
 });

@@ -174,8 +174,7 @@ test.each([
   'a liveness probe with a delay of %i s allows early probes: %s',
   (initialDelaySeconds, allows) => {
     const setup = deployed();
-    const [server] = setup.objects.find(({ kind }) => kind === 'StatefulSet').spec.template.spec
-      .containers;
+    const [server] = setup.objects.find(({ spec }) => spec?.template).spec.template.spec.containers;
     server.livenessProbe = { tcpSocket: { port: 6379 }, initialDelaySeconds };
     expect(mayProbeEarly(plan, setup)).toBe(allows);
   },
