@@ -67,7 +67,7 @@ data:
       exit 1
     fi
     # confirm.sh could not lift its fence, and a restarted master would refuse writes for ever.
-    if grep -qiE '^ *rename-command +"?config' /conf/redis.conf; then
+    if grep -qiE '^[[:space:]]*rename-command[^a-z]+config' /conf/redis.conf; then
       echo 'these scripts need CONFIG; deny it to your clients with an ACL user instead' >&2
       exit 1
     fi

@@ -3,6 +3,7 @@ import { ofModule } from '../../expectations/image-modules.ts';
 import { parseImageName } from '../../kube/image-name.ts';
 import { publicRepository } from '../../kube/original-image.ts';
 import { lineAt } from '../../patch/edits.ts';
+import { redactor } from '../../redact/redact.ts';
 import { directiveTable, releases, versionsByDirective } from '../../redis/versions.ts';
 import { meantDirective } from '../../source/server/directive-names.ts';
 import type { Server } from '../../source/server/server.ts';
@@ -17,6 +18,7 @@ interface Unknown extends Pick<Directive, 'name' | 'origin'> {
   readonly later: string | undefined;
   /** No patch release of the pinned version can know the name. */
   readonly isSure: boolean;
+  readonly mayBeSecret?: boolean;
 }
 
 const spellings = Map.groupBy(versionsByDirective.keys(), canonical);
@@ -56,7 +58,7 @@ function unknownDirectives(server: Server): readonly Unknown[] {
       ? asked.sentinelIgnoresUnknown
       : hasModules && server.setting('loadmodule').state !== 'default';
   return server.settings.directives
-    .flatMap((directive) => {
+    .flatMap((directive, at, directives) => {
       const { name, words, origin } = directive;
       const isForSentinel = name.startsWith('sentinel ');
       // No version splits `--appendonly=yes`. Only the name is shown, because the value may be secret.
@@ -88,6 +90,7 @@ function unknownDirectives(server: Server): readonly Unknown[] {
         title: image.name,
         later,
         isSure: !(mayBeNewer && later),
+        mayBeSecret: all.length === 0 && followsSecret(directives.slice(0, at)),
       };
       return arrives(server, directive) ? found : [];
     })
@@ -107,7 +110,7 @@ export const unknownDirectiveRule: LintRule = {
   check(server, previous) {
     const found = firstUnknown(server, previous);
     if (!found) return null;
-    const { name, origin, title, later, isSure, isOld } = found;
+    const { name, origin, title, later, isSure, isOld, mayBeSecret } = found;
     const doubt = isSure ? '' : ', unless a recent patch release added it';
     const known = later ? `; version ${later.split(' ')[1]} knows it` : '';
     const hint = name.endsWith('=') ? '; give the value as a word of its own' : known;
@@ -116,15 +119,16 @@ export const unknownDirectiveRule: LintRule = {
       isOld,
       // Nothing shows whether the value of an unknown directive is a secret.
       snippet: null,
-      message: `the ${server.kind === 'data' ? 'server' : 'Sentinel'} exits at its start: ${title} does not know the directive ${isShowable(name) ? name : 'in this line'}${doubt}${hint}`,
+      message: `the ${server.kind === 'data' ? 'server' : 'Sentinel'} exits at its start: ${title} does not know the directive ${mayBeSecret ? 'in this line' : name}${doubt}${hint}`,
     };
   },
 };
 
-/** A line may be the rest of a wrapped password, so a name is shown only if it begins like a directive. */
-function isShowable(name: string): boolean {
-  const start = (text: string): string => text.split(/[-_ =]/)[0] ?? '';
-  return [...versionsByDirective.keys()].some((known) => start(known) === start(name));
+/** A line below a password may be the rest of that password. */
+function followsSecret(earlier: readonly Directive[]): boolean {
+  const last = earlier.findLast(({ name }) => spellings.has(name));
+  const line = [last?.name, ...(last?.words ?? [])].map((word) => word ?? 'hidden').join(' ');
+  return redactor({ anywhere: [], asWords: [] })(line) !== line;
 }
 
 /** An old mistake must not hide one that a change adds. */

@@ -48,7 +48,7 @@ test.each([
 });
 
 test('a sure mistake is reported before a doubtful one', () => {
-  expect(found(on('redis:6.2', 'shutdown-timeout 10', 'repl-made-up 1'))).toMatchObject([
+  expect(found(on('redis:6.2', 'shutdown-timeout 10', 'made-up 1'))).toMatchObject([
     { severity: 'error', message: expect.stringContaining('made-up') },
   ]);
 });
@@ -66,8 +66,10 @@ test('a value that an equals sign joins to its name is an error, which omits the
   expect(given('--requirepass', 'save=tulip')).toEqual([]);
 });
 
-test('the rest of a wrapped password is not shown', () => {
-  const findings = found(on('redis:7.4.2', 'requirepass red', 'tulip garden'));
+test.each(['tulip', 'no-tulip'])('the rest of a wrapped password is not shown: %s', (word) => {
+  const findings = found(on('redis:7.4.2', 'requirepass red', `${word} garden`));
   expect(findings).toMatchObject([{ message: expect.stringContaining('in this line') }]);
   expect(JSON.stringify(findings)).not.toContain('tulip');
+  const apart = found(on('redis:7.4.2', 'requirepass red', 'timeout 0', `${word} garden`));
+  expect(apart).toMatchObject([{ message: expect.stringContaining(word) }]);
 });

@@ -15,6 +15,7 @@ describe.each(shells.map((shell) => [shell.join(' '), shell] as const))('in %s',
 
   test.each([
     ['rename-command CONFIG ""', true],
+    ["rename-command\t'config' ''", true],
     ['rename-command FLUSHALL ""\n# rename-command CONFIG ""', false],
   ])('with %j, cluster-hardened refuses to start: %s', (conf, refuses) => {
     const { stderr } = run(shell, 'cluster-hardened.yaml', 'start.sh', '', { 'redis.conf': conf });
