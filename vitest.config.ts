@@ -14,7 +14,8 @@ import { nightlyTag } from './scripts/test/tiers.ts';
  */
 const scheduler = 'test/support/machine/scheduler.ts';
 const builtTool = 'test/support/built-tool.ts';
-const timeoutWithQueueMs = 3_600_000;
+/** The last test in the queue waits for nearly the whole tier, and the nightly's job has two hours. */
+const timeoutWithQueueMs = 2 * 3_600_000;
 /** Only catches hangs: vitest's default of 1 s is too short on a slow machine. Set per project. */
 const expect = { poll: { timeout: 30_000 } };
 /** The first uses both cores, which would starve the runs beside it. The others start servers outside the queue. */
