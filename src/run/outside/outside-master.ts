@@ -7,6 +7,7 @@ import { advance, answersIn, emptyWorld, type WorldState } from '../../topology/
 import type { ObservedContext, RunContext } from '../context.ts';
 import { logIn } from '../setup/login/log-in.ts';
 import type { Watching } from '../setup/start/deploy.ts';
+import { startFailureOf } from '../setup/start/start-failure.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../watch/world.ts';
 import { hostLocator } from './locate.ts';
 import { stopPods } from './stop-pods.ts';
@@ -78,7 +79,12 @@ export async function endingOnOutsideMaster(
     );
   let observed: ObservedContext | undefined;
   let looking: Promise<void> | undefined;
+  let hasTriedObserver = false;
 
+  const note = (text: string): void => {
+    recorder.record({ kind: 'note', text });
+    progress.say(text, 'detail');
+  };
   const look = async (world = recorder.world): Promise<void> => {
     for (const [from, link] of links(world).filter(([, { isUp }]) => isUp)) {
       const { ip: host, port } = link;
@@ -89,8 +95,7 @@ export async function endingOnOutsideMaster(
       if (!(await reachesOtherServer(observed, from, link)) || !isNew(key)) continue;
       if (place === 'unknown') {
         const text = `not judged whether the master ${address} is outside the test cluster: that takes getent in ${from.pod}, and the right to list all pods, Services and nodes`;
-        recorder.record({ kind: 'note', text });
-        progress.say(text, 'detail');
+        note(text);
         continue;
       }
       const message = `${address} is a master outside the test cluster, and ${from.pod}/${from.container} was connected to it. Check that master for full syncs (INFO stats) and for a failover. If its Sentinels list the test's replicas or Sentinels, run SENTINEL RESET on one at a time. Then take that address out of the tested set-up, and set provider.confine`;
@@ -107,6 +112,11 @@ export async function endingOnOutsideMaster(
   };
   /** The start failed before the observer was connected. These views are no evidence for checks. */
   const lookAfterFailedStart = async (): Promise<void> => {
+    // A server can crash sooner than the observer starts, so only a failed observer is not awaited.
+    const cannotStart = [...recorder.world.pods.values()].some(
+      ({ part, pod }) => part === 'observer' && startFailureOf(pod, provider.name) !== null,
+    );
+    if (hasTriedObserver || cannotStart) return;
     let world = emptyWorld;
     observed = await watching.connectObserver((body) => {
       world = advance(world, { ...body, seq: 0, atUs: 0 });
@@ -118,6 +128,7 @@ export async function endingOnOutsideMaster(
 
   const watch: OutsideWatch = {
     async connectObserver() {
+      hasTriedObserver = true;
       observed = await watching.connectObserver();
       looking = keepLooking(AbortSignal.any([signal, closing.signal])).catch(() => {});
       return { ...observed, signal };
@@ -134,11 +145,10 @@ export async function endingOnOutsideMaster(
   try {
     await scenario({ ...context, signal }, watch);
   } catch (error) {
-    const canLook = [...recorder.world.pods.values()].some(
-      ({ part, pod }) => part === 'observer' && pod.phase === 'Running',
-    );
-    const isUnseen = !observed && canLook && servers().length > 0;
+    const isUnseen = !observed && servers().length > 0;
     if (!signal.aborted) await (isUnseen ? lookAfterFailedStart() : look()).catch(() => {});
+    if (isUnseen && !observed && !signal.aborted)
+      note('not judged whether a master is outside the test cluster: that takes the observer pod');
     if (!found.signal.aborted) throw error;
   } finally {
     closing.abort();

@@ -30,6 +30,9 @@ async function actions(
     existing = false,
     mayList = true,
     dials = false,
+    crashes = false,
+    observerPod = null as object | null,
+    connects = true,
   } = {},
 ) {
   const done: string[] = [];
@@ -71,6 +74,7 @@ async function actions(
       },
     },
     provider: {
+      name: 'kubeconfig',
       list: async () => [],
       listEverywhere: async (kind: string) =>
         mayList ? cluster.filter((one) => one.kind === kind) : Promise.reject(new Error('403')),
@@ -79,19 +83,25 @@ async function actions(
       remove: async () => done.push('removed'),
     },
   } as unknown as TopologyContext;
-  await endingOnOutsideMaster(
-    context,
-    { connectObserver: async () => context },
-    async (_: RunContext, watch) => {
-      await watch.connectObserver();
-      if (dials) {
-        using _dialling = dialAnnounced(context, watch.isOutside);
-        await dialled.promise;
-      }
-      await watch.check?.();
-      done.push('load');
-    },
-  );
+  if (observerPod) context.recorder.world.pods.set('o', { part: 'observer', pod: observerPod });
+  const connectObserver = async (record) => {
+    if (!connects) {
+      done.push('awaited');
+      throw new Error('no observer');
+    }
+    record?.({ kind: 'view', view: { uid: 'u', server: { replication } } });
+    return context;
+  };
+  await endingOnOutsideMaster(context, { connectObserver }, async (_: RunContext, watch) => {
+    if (crashes) throw new Error('crashed');
+    await watch.connectObserver();
+    if (dials) {
+      using _dialling = dialAnnounced(context, watch.isOutside);
+      await dialled.promise;
+    }
+    await watch.check?.();
+    done.push('load');
+  }).catch((error) => done.push(error.message));
   return done;
 }
 
@@ -127,6 +137,28 @@ test('an outside master whose link is down ends nothing, and is not dialled', as
 test('says when it cannot judge', async () => {
   expect(await actions(outside, { mayList: false })).toEqual(['note', 'load']);
   expect(await actions('unresolved')).toEqual(['note', 'load']);
+});
+
+const waiting = (reason: string) => ({
+  phase: 'Pending',
+  reason: null,
+  nodeName: 'node',
+  containers: [{ name: 'observer', state: 'waiting', reason, restarts: 0 }],
+});
+
+test.each([
+  ['still starts', waiting('ContainerCreating')],
+  ['has no pod yet', null],
+])('a failed start waits for an observer that %s', async (_, observerPod) => {
+  expect(await actions(outside, { crashes: true, observerPod })).toEqual(stopped);
+});
+
+test('without an observer, a failed start keeps its error and says what was not judged', async () => {
+  const failed = { crashes: true, connects: false };
+  expect(await actions(outside, failed)).toEqual(['awaited', 'note', 'crashed']);
+  const observerPod = waiting('CreateContainerError');
+  expect(await actions(outside, { ...failed, observerPod })).toEqual(['note', 'crashed']);
+  expect(await actions(outside, { connects: false })).toEqual(['awaited', 'note', 'no observer']);
 });
 
 test('leaves an existing set-up alone', async () => {
