@@ -3,7 +3,7 @@ import type { KubeConnection } from '../../kube/client/connection.ts';
 import { getObject, knownResource } from '../../kube/client/read.ts';
 import { podState } from '../../kube/pod-state.ts';
 import { InfrastructureError } from '../../model/errors.ts';
-import type { PodState } from '../../model/kube/pod.ts';
+import { type PodState, startingReasons } from '../../model/kube/pod.ts';
 import { providerTraits } from '../../model/provider-traits.ts';
 import { type Clock, systemClock } from '../../platform/clock.ts';
 import { waitFor } from '../../platform/wait.ts';
@@ -47,7 +47,7 @@ export async function podRuns(
 
 function obstacleOf(pod: PodState): { readonly text: string; readonly lastsMs: number } | null {
   const waiting = pod.containers.find(
-    ({ state, reason }) => state === 'waiting' && !['ContainerCreating', null].includes(reason),
+    ({ state, reason }) => state === 'waiting' && !startingReasons.includes(reason),
   );
   if (waiting) {
     const text = `${waiting.reason}: ${waiting.message ?? ''}`;

@@ -32,3 +32,14 @@ test('gives up on an image that the registry does not have, and says how to map 
     /reaper cannot start: .*--image node:24-slim=/,
   );
 });
+
+test('waits for an injected init container, unless that container crashes', async () => {
+  const withInit = (state: object) => ({
+    initContainerStatuses: [{ state }],
+    containerStatuses: [{ state: { waiting: { reason: 'PodInitializing' } } }],
+  });
+  await expect(waitThrough(withInit({ running: {} }))).resolves.toBeUndefined();
+  await expect(waitThrough(withInit({ waiting: { reason: 'CrashLoopBackOff' } }))).rejects.toThrow(
+    'reaper cannot start: CrashLoopBackOff',
+  );
+});
