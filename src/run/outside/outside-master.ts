@@ -30,7 +30,8 @@ interface Link {
 }
 
 const lookEveryMs = 250;
-const lastLookMs = 10_000;
+/** A run that fails still watches until the observer has been connected for this long. */
+const minWatchMs = 10_000;
 
 function linksIn({ server, sentinel }: Partial<NodeView> = {}): Link[] {
   const { masterHost: ip, masterPort: port, masterLink } = server?.replication ?? {};
@@ -80,6 +81,7 @@ export async function endingOnOutsideMaster(
   let observed: ObservedContext | undefined;
   let looking: Promise<void> | undefined;
   let hasTriedObserver = false;
+  let watchedEnough = AbortSignal.abort();
 
   const note = (text: string): void => {
     recorder.record({ kind: 'note', text });
@@ -110,6 +112,10 @@ export async function endingOnOutsideMaster(
       await look(world?.());
     }
   };
+  const finishLooking = async (): Promise<void> => {
+    await look();
+    await keepLooking(AbortSignal.any([signal, watchedEnough]));
+  };
   /** The start failed before the observer was connected. These views are no evidence for checks. */
   const lookAfterFailedStart = async (): Promise<void> => {
     // A server can crash sooner than the observer starts, so only a failed observer is not awaited.
@@ -121,7 +127,7 @@ export async function endingOnOutsideMaster(
     observed = await watching.connectObserver((body) => {
       world = advance(world, { ...body, seq: 0, atUs: 0 });
     });
-    const until = AbortSignal.any([signal, AbortSignal.timeout(lastLookMs)]);
+    const until = AbortSignal.any([signal, AbortSignal.timeout(minWatchMs)]);
     const silent = { ...observed, recorder: { ...recorder, record: () => {} }, signal: until };
     await Promise.allSettled([logIn(silent), keepLooking(until, () => world)]);
   };
@@ -130,6 +136,7 @@ export async function endingOnOutsideMaster(
     async connectObserver() {
       hasTriedObserver = true;
       observed = await watching.connectObserver();
+      watchedEnough = AbortSignal.timeout(minWatchMs);
       looking = keepLooking(AbortSignal.any([signal, closing.signal])).catch(() => {});
       return { ...observed, signal };
     },
@@ -146,7 +153,8 @@ export async function endingOnOutsideMaster(
     await scenario({ ...context, signal }, watch);
   } catch (error) {
     const isUnseen = !observed && servers().length > 0;
-    if (!signal.aborted) await (isUnseen ? lookAfterFailedStart() : look()).catch(() => {});
+    if (!signal.aborted)
+      await (isUnseen ? lookAfterFailedStart() : finishLooking()).catch(() => {});
     if (isUnseen && !observed && !signal.aborted)
       note('not judged whether a master is outside the test cluster: that takes the observer pod');
     if (!found.signal.aborted) throw error;
