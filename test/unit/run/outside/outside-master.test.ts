@@ -31,6 +31,7 @@ async function actions(
     mayList = true,
     dials = false,
     crashes = false,
+    crashesUnpolled = false,
     observerPod = null as object | null,
     connects = true,
   } = {},
@@ -95,6 +96,12 @@ async function actions(
   await endingOnOutsideMaster(context, { connectObserver }, async (_: RunContext, watch) => {
     if (crashes) throw new Error('crashed');
     await watch.connectObserver();
+    if (crashesUnpolled) {
+      const { world } = context.recorder;
+      context.recorder.world = { ...world, views: new Map() };
+      setImmediate(() => Object.assign(context.recorder, { world }));
+      throw new Error('crashed');
+    }
     if (dials) {
       using _dialling = dialAnnounced(context, watch.isOutside);
       await dialled.promise;
@@ -151,6 +158,10 @@ test.each([
   ['has no pod yet', null],
 ])('a failed start waits for an observer that %s', async (_, observerPod) => {
   expect(await actions(outside, { crashes: true, observerPod })).toEqual(stopped);
+});
+
+test('a start that fails before the first poll waits for that poll', async () => {
+  expect(await actions(outside, { crashesUnpolled: true })).toEqual(stopped);
 });
 
 test('without an observer, a failed start keeps its error and says what was not judged', async () => {
