@@ -2,9 +2,9 @@
 import { isIP } from 'node:net';
 import { redisConf, type Snippet, sentinelConf } from '../../model/verdict/fix.ts';
 import { lineAt } from '../../patch/edits.ts';
+import { versionsByDirective } from '../../redis/versions.ts';
 import { type LineGoal, refTo } from '../../remedy/goal.ts';
 import * as remedies from '../../remedy/remedies.ts';
-import { meantDirective } from '../../source/server/directive-names.ts';
 import { isConfigReadOnly } from '../../source/server/mistakes.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
 import { canonical, type Directive, wordsOf } from '../../source/server/settings.ts';
@@ -54,7 +54,7 @@ function isInForce(server: Server, { name, origin }: Directive): boolean {
 /** The line without its comment; null when it may hold a secret, or cannot be written as it was. */
 function withoutComment({ name, words }: Directive, index: number): string | null {
   const kept = words.slice(0, index);
-  const maybeSecret = /pass|auth|user|rename|secret/.test(name) || meantDirective(name);
+  const maybeSecret = /pass|auth|user|rename|secret/.test(name) || !versionsByDirective.has(name);
   // The name is in its newest form, which an older server may not know.
   const maybeSynonym = /replica|master/.test(name);
   if (maybeSecret || maybeSynonym || kept.some((word) => word === null || /["'\\\s#]/.test(word)))
