@@ -1,4 +1,7 @@
+import { hookEvents } from '../../kube/helm/chart-hooks.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { indexOf } from '../../kube/resolved/objects.ts';
+import { phasesOf } from '../../kube/sync-annotations.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type {
@@ -9,6 +12,8 @@ import {
   type SchedulablePod,
   selects,
 } from '../../provider/embedded/agent/controllers/scheduling-rules.ts';
+import { supportingWorkloads } from '../select/supporting-workloads.ts';
+import { serversOf } from '../server/server.ts';
 
 /** A pod that a workload would create. */
 export interface PlannedPod extends SchedulablePod {
@@ -25,11 +30,29 @@ const maxReplicas = 200;
 
 /** The pods that have a scheduling rule, and those that such a rule selects. */
 export function plannedPods(objects: readonly KubeObject[]): PlannedPod[] {
-  const all = objects.filter(({ kind }) => awaitedKinds.includes(kind)).flatMap(podsOf);
+  const jobs = objects.some(runsBesideServers)
+    ? supportersIn(objects).filter(runsBesideServers)
+    : [];
+  const all = [...objects.filter(({ kind }) => awaitedKinds.includes(kind)), ...jobs].flatMap(
+    podsOf,
+  );
   const terms = [...Map.groupBy(all, ({ workload }) => workload).values()].flatMap(([first]) =>
     first ? termsOf(first) : [],
   );
   return all.filter((pod) => hasRule(pod) || terms.some((term) => selects(term, pod)));
+}
+
+/** The workloads that the servers may need in order to form, such as a Job or an operator. */
+export function supportersIn(objects: readonly KubeObject[]): readonly KubeObject[] {
+  const servers = serversOf(objects).map(({ workload }) => workload);
+  return supportingWorkloads(indexOf(objects), { servers, neighbours: [], ports: [] });
+}
+
+/** Whether an install runs this Job while the servers have their nodes. */
+function runsBesideServers(object: KubeObject): boolean {
+  if (object.kind !== 'Job') return false;
+  const phases = [...hookEvents(object), ...phasesOf(object)];
+  return phases.length === 0 || phases.some((one) => /^(post-install|Sync|PostSync)$/.test(one));
 }
 
 /** One pod for each replica, with the labels that its controller adds. */

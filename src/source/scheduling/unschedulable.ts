@@ -143,8 +143,10 @@ async function checkNodes(
         ]
       : [];
   }
+  // Only the run shows whether forming needs a Job.
   const sure = surelyPendingPods(pods, setup.objects.flatMap(podsOf), cluster).filter(
-    ({ pod }) => !plan.faults.assertOnly || markedPart(pod.workload) === 'redis',
+    ({ pod: { workload } }) =>
+      workload.kind !== 'Job' && (!plan.faults.assertOnly || markedPart(workload) === 'redis'),
   );
   const workload = sure[0]?.pod.workload;
   if (!isClusterKnown(plan) || workload === undefined) return [describe(pending, cluster, 'may')];

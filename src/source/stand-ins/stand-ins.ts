@@ -6,17 +6,20 @@ import {
   isEncryptedSecret,
   isUnfilledSecret,
 } from '../../kube/resolved/declared-secrets.ts';
+import { isWorkload } from '../../kube/resolved/objects.ts';
 import type { HiddenChanges } from '../../model/event/fault.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import type { StandIn } from '../../model/report.ts';
+import { quantity } from '../../model/text/quantity.ts';
 import { serverWorkloads } from '../parts/workloads.ts';
+import { nodesNeeded } from '../scheduling/unschedulable.ts';
 import type { Setup } from '../setup.ts';
 import { assumedLogins } from './assumed-logins.ts';
 import { blankPasswordStandIns } from './blank-passwords.ts';
 import { withClaimStandIns } from './claims.ts';
-import { nodeLabelsFor, withLabelAliases } from './node-labels.ts';
+import { allows, type Labels, nodeLabelsFor, withLabelAliases } from './node-labels.ts';
 import { withoutMoves } from './node-moves.ts';
 import { givenPassword, randomPassword, type StandInPassword } from './password.ts';
 import { replaceableMakers } from './secret-makers.ts';
@@ -138,7 +141,11 @@ export function standInFields(
     provider,
   );
   const all = completed.flatMap(({ secrets, classes }) => [...secrets, ...classes]);
-  const byText = new Map([...all, ...labels.standIns].map((one) => [one.text, one]));
+  const labelNotes = labels.standIns.map((one) => {
+    const need = labelNeedText(one.name, labels.nodeLabels, completed);
+    return { ...one, text: one.text + need };
+  });
+  const byText = new Map([...all, ...labelNotes].map((one) => [one.text, one]));
   const standIns = [...byText.values()].map(
     ({ kind, name, text }): StandIn => ({ kind, name, text }),
   );
@@ -148,4 +155,23 @@ export function standInFields(
     ...(standIns.length > 0 && { standIns }),
     ...(labels.standIns.length > 0 && { nodeLabels: labels.nodeLabels }),
   };
+}
+
+/** How many nodes the pods need that require the label `KEY=VALUE`, as the end of a sentence. */
+function labelNeedText(
+  label: string,
+  nodeLabels: readonly Labels[],
+  sides: readonly Completed[],
+): string {
+  const requires = (object: KubeObject): boolean =>
+    nodeLabels.some((labels) => {
+      const others = Object.entries(labels).filter(([key, value]) => `${key}=${value}` !== label);
+      return allows(labels, object) && !allows(Object.fromEntries(others), object);
+    });
+  const counts = sides.flatMap(
+    ({ objects }) => nodesNeeded(objects.filter((one) => !isWorkload(one) || requires(one))) ?? [],
+  );
+  // All but a sole node are workers beside a control plane.
+  const nodes = Math.max(1, ...counts.map((count) => count.nodes - 1));
+  return `; production needs at least ${quantity(nodes, 'node')} for the pods that require this label`;
 }

@@ -20,7 +20,7 @@ import { type RedisServer, redisServers, sentinelServers } from '../../watch/wor
 import { operatorErrorText } from '../steps/operator-logs.ts';
 import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
 import { readLayout } from './placement.ts';
-import { recordLogs, throwIfNeverStarts, throwIfSentinelFailed, watchStarts } from './ready.ts';
+import { recordLogs, throwIfFormingPodFailed, throwIfNeverStarts, watchStarts } from './ready.ts';
 import { endedServer } from './start-failure.ts';
 import { watchRefusals, whyUnobservable } from './unobservable.ts';
 
@@ -63,7 +63,7 @@ export async function form(context: TopologyContext): Promise<FormedBy> {
     await awaitFormed(context).catch(async (error: unknown) => {
       if (!(error instanceof DeadlineError)) throw error;
       await throwIfInfrastructureFailed(context);
-      await throwIfSentinelFailed(context);
+      await throwIfFormingPodFailed(context);
       const { world } = context.recorder;
       const owner =
         by === 'self' && former?.met(world) === false ? operatorResource(context) : null;

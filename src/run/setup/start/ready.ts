@@ -8,11 +8,12 @@ import {
   podSubjects,
 } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import type { ContainerState, PodState } from '../../../model/kube/pod.ts';
+import { type ContainerState, type PodState, workloadOf } from '../../../model/kube/pod.ts';
 import { quantity } from '../../../model/text/quantity.ts';
 import type { PollResult } from '../../../platform/wait.ts';
 import { partOf } from '../../../source/parts/part.ts';
 import { wantedPods, workloadsOf } from '../../../source/parts/wanted-pods.ts';
+import { supportersIn } from '../../../source/scheduling/planned-pods.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { stallExtension, waitShown } from '../../watch/stall-aware-wait.ts';
@@ -239,15 +240,19 @@ export async function throwIfNeverStarts(context: RunContext): Promise<void> {
 }
 
 /**
- * Throws when a standalone Sentinel pod cannot start. Call it only after a wait has failed:
- * Sentinels that start with their master normally crash until its name resolves.
+ * Throws when a standalone Sentinel pod cannot start, or when the cluster cannot run a pod that
+ * forms the set-up. Call it only after a wait has failed: Sentinels that start with their master
+ * normally crash until its name resolves.
  */
-export async function throwIfSentinelFailed(context: RunContext): Promise<void> {
+export async function throwIfFormingPodFailed(context: RunContext): Promise<void> {
+  const supporters = supportersIn(context.setup.objects).map(({ metadata }) => metadata.name);
   for (const { part, pod } of context.recorder.world.pods.values()) {
+    const isNeeded = part === 'sentinel' || supporters.includes(workloadOf(pod));
     const failure =
-      part !== 'sentinel' || pod.terminating ? null : startFailureOf(pod, context.provider.name);
+      !isNeeded || pod.terminating ? null : startFailureOf(pod, context.provider.name);
     if (failure === null) continue;
     if (failure.kind === 'infrastructure') throw cannotStart(pod, failure);
+    if (part !== 'sentinel') continue;
     await recordLogs(context, pod);
     throw new SetupBroken(`pod ${pod.name}: ${failure.text}`, failure.ofSetup);
   }

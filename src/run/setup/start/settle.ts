@@ -24,7 +24,7 @@ import { podsOf } from '../../watch/world.ts';
 import { endEarlyProbes } from './early-probes.ts';
 import { watchForGivingUp } from './give-up.ts';
 import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
-import { recordLogs, throwIfSentinelFailed, watchStarts } from './ready.ts';
+import { recordLogs, throwIfFormingPodFailed, watchStarts } from './ready.ts';
 
 /** A formed cluster that lists no replica for this long has none. */
 const noReplicaMs = 10_000;
@@ -89,7 +89,7 @@ async function settle(context: TopologyContext): Promise<Expectation> {
   } catch (error) {
     if (!(error instanceof DeadlineError)) throw error;
     await throwIfInfrastructureFailed(context);
-    await throwIfSentinelFailed(context);
+    await throwIfFormingPodFailed(context);
     for (const pod of podsOf(recorder.world, 'redis')) {
       if (!pod.ready) await recordLogs(context, pod);
     }

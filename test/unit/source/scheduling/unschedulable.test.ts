@@ -231,6 +231,67 @@ describe('a required node label', () => {
   });
 });
 
+describe('the note about a supplied label', () => {
+  async function notes(objects: readonly object[], nodes: number) {
+    const text = [...objects, service].map((object) => JSON.stringify(object)).join('\n---\n');
+    const manifests = join(await folderOf({ 'all.yaml': text }), 'all.yaml');
+    const values = { manifests, onlyRedis: true, nodes };
+    const plan = await planFrom(null, { values, origins: {} }, 'kind');
+    const { setup } = await checkPlan(plan, new AbortController().signal);
+    return setup.standIns?.map((one) => one.text);
+  }
+
+  it('counts the nodes that the pods need, and not those of the plan', async () => {
+    expect(await notes([workload('a', 3, { ...onSsd, ...apart(hostname) })], 6)).toEqual([
+      'label disk=ssd is on every worker; production needs at least 3 nodes for the pods that require this label',
+    ]);
+  });
+
+  it('counts each pool apart', async () => {
+    const ofA = { labelSelector: { matchLabels: { name: 'a' } } };
+    const objects = [
+      workload('a', 2, { ...onSsd, ...apart(hostname, ofA) }),
+      workload('b', 4, { nodeSelector: { disk: 'hdd' } }),
+    ];
+    expect(await notes(objects, 5)).toEqual([
+      expect.stringMatching(/disk=ssd .* at least 2 nodes /),
+      expect.stringMatching(/disk=hdd .* at least 1 node /),
+    ]);
+  });
+});
+
+describe('a Job with the label that the servers repel', () => {
+  const servers = workload('redis', 3, apart(hostname));
+  function job(script: string, annotations: object = {}, more: object = {}): KubeObject {
+    const containers = [{ name: 'job', image: 'redis', command: ['sh', '-c', script] }];
+    const spec = { containers, restartPolicy: 'Never', ...more };
+    return {
+      apiVersion: 'batch/v1',
+      kind: 'Job',
+      metadata: { name: 'once', annotations },
+      spec: { template: { metadata: { labels: { app: 'redis' } }, spec } },
+    };
+  }
+  const create = 'redis-cli --cluster create redis-0:6379 redis-1:6379 redis-2:6379';
+
+  it.each<[string, KubeObject, number]>([
+    ['forms the cluster', job(create), 5],
+    ['forms it after the install', job(create, { 'helm.sh/hook': 'post-install' }), 5],
+    ['ends before the servers start', job(create, { 'helm.sh/hook': 'pre-install' }), 4],
+    ['has nothing to do with forming', job('echo hello'), 4],
+  ])('and that %s', (_, object, nodes) => {
+    expect(nodesNeeded([servers, object])).toEqual({ nodes });
+  });
+
+  it('gets a warning with the right number of nodes, and never a refusal', async () => {
+    expect(await outcome([servers, job(create)], { nodes: 4 })).toMatch(
+      /^warned: 1 pod of Job once may stay Pending .* use --nodes 5$/,
+    );
+    expect(await outcome([servers, job(create)], { nodes: 5 })).toBe('accepted');
+    expect(await outcome([servers, job(create, {}, onSsd)], { nodes: 5 })).toMatch(/^warned: /);
+  });
+});
+
 describe('nodesNeeded', () => {
   it.each<[string, KubeObject[], ReturnType<typeof nodesNeeded>]>([
     ['no rule', [workload('a', 6)], { nodes: 1 }],

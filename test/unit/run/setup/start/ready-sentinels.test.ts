@@ -3,7 +3,7 @@ import type { EventBody } from '../../../../../src/model/event.ts';
 import type { ContainerState } from '../../../../../src/model/kube/pod.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { RunContext } from '../../../../../src/run/context.ts';
-import { throwIfSentinelFailed } from '../../../../../src/run/setup/start/ready.ts';
+import { throwIfFormingPodFailed } from '../../../../../src/run/setup/start/ready.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import { podOf } from '../../../topology/replication-world.ts';
 
@@ -38,8 +38,9 @@ async function told(
     name: 'kind',
     logs: (_: string, name: string) => Promise.resolve(`last word of ${name}\n`),
   };
-  const context = { recorder, provider, signal: new AbortController().signal };
-  const error = await throwIfSentinelFailed(context as unknown as RunContext).then(
+  const { signal } = new AbortController();
+  const context = { recorder, provider, signal, setup: { objects: [] } };
+  const error = await throwIfFormingPodFailed(context as unknown as RunContext).then(
     () => undefined,
     (thrown: Error) => thrown,
   );
