@@ -5,6 +5,8 @@ import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 import type { PasswordFacts, StartFacts } from '../../model/server-facts.ts';
 import { sensitiveFlag } from '../../model/text/password-names.ts';
+import { shellStays } from '../../provider/embedded/agent/image/image-facts.ts';
+import type { ImageBase } from '../../provider/embedded/agent/image/image-match.ts';
 import { meantDirective } from './directive-names.ts';
 import { isPlainImage } from './images.ts';
 import type { Server } from './server.ts';
@@ -47,20 +49,20 @@ export function hasShell({ spec }: Container): boolean {
 }
 
 /** The official images are built on Debian, unless the tag says Alpine. A digest does not tell. */
-function isDebian(image: string): boolean {
+function baseOf(image: string): ImageBase | null {
   const { tag, digest } = parseImageName(image);
-  return isPlainImage(image) && (tag === null ? digest === null : !tag.includes('alpine'));
+  if (!isPlainImage(image) || (tag === null && digest !== null)) return null;
+  return tag?.includes('alpine') ? 'busybox' : 'debian';
 }
 
-/**
- * The command that lacks `exec`, so that a shell surely stays above the server. Bash and BusyBox
- * replace themselves with the last command of `-c`, but Debian's sh does not.
- */
+/** The command that lacks `exec`, so that a shell surely stays above the server. */
 export function childOfShell({ launch, start, container, workload }: Server): Step | null {
   if (launch === null || launch.isChild) return launch;
   const [first, ...rest] = start.steps.slice(0, start.steps.indexOf(launch) + 1);
-  if (!/^(da)?sh$/.test(first?.program ?? '') || !isDebian(String(container.spec.image)))
-    return null;
+  const base = baseOf(String(container.spec.image));
+  if (!first || !/^(d?a)?sh$/.test(first.program) || base === null) return null;
+  const script = first.words.slice(1).find((word) => !/^([-+]|pipefail$)/.test(word));
+  if (!shellStays(base, script ?? '')) return null;
   const inline = rest.filter(({ origin }) => origin.object === workload);
   const last = inline.at(-1);
   // A sourced script runs in the same shell, so its exec counts.

@@ -69,6 +69,17 @@ test.runIf(process.getuid?.() === 0).each([
   expect(await exitCodeOf(name)).toBe(canWrite ? 0 : 1);
 });
 
+test.runIf(process.getuid?.() === 0).each([
+  ['valkey/valkey:9.1', '999:999'],
+  ['valkey/valkey:9.1-alpine', '999:1000'],
+  ['redis:7.4-alpine', '999:1000'],
+])('the entry point of %s runs the server as %s, who owns /data', async (image, ids) => {
+  const name = await start(image, server);
+  await bench.ready(name);
+  const ofServer = 'cd /data && redis-cli save >/dev/null && stat -c %u:%g . dump.rdb';
+  expect(await bench.sh(name, ofServer)).toBe(`${ids}\n${ids}`);
+});
+
 test("Valkey's image has a folder for its socket, and every image one for logs", async () => {
   const command = ['touch', '/run/valkey/file', '/var/log/file'];
   expect(await exitCodeOf(await start(withInit, { command }))).toBe(0);

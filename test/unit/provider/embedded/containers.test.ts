@@ -9,6 +9,7 @@ import {
 import { expand } from '../../../../src/provider/embedded/agent/container/expansion.ts';
 import { startProbe } from '../../../../src/provider/embedded/agent/container/probe-worker.ts';
 import { RestartBackoff } from '../../../../src/provider/embedded/agent/container/restart-backoff.ts';
+import { accountsOf } from '../../../../src/provider/embedded/agent/image/image-facts.ts';
 import {
   imageName,
   matchImage,
@@ -171,13 +172,33 @@ test.each([
   expect(matchImage(reference)).toMatchObject({ family });
 });
 
+function imageOf(reference: string) {
+  const match = matchImage(reference);
+  return { user: null, accounts: match ? accountsOf(match) : [] };
+}
+
+test.each([
+  ['redis:7.4', 999, 999],
+  ['valkey/valkey:9.1', 999, 999],
+  ['redis:7.4-alpine', 999, 1000],
+  ['valkey/valkey:9.1-alpine', 999, 1000],
+  ['redis:7.4', 1000, 0],
+  ['bitnami/redis:7.4', 999, 0],
+  ['busybox', 999, 0],
+  ['node:24', 1000, 1000],
+  ['/opt/bin/valkey-server', 999, 999],
+])('in %s, user %i has the group %i', (reference, runAsUser, gid) => {
+  const pod = podWith({ securityContext: { runAsUser } });
+  expect(containerCredentials(pod, container, false, imageOf(reference)).gid).toBe(gid);
+});
+
 test('user, groups and capabilities follow the two security contexts', () => {
   const pod = podWith({ securityContext: { runAsUser: 999, fsGroup: 5, supplementalGroups: [6] } });
   const own = {
     ...container,
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
   };
-  expect(containerCredentials(pod, own, false)).toEqual({
+  expect(containerCredentials(pod, own, false, imageOf('redis'))).toEqual({
     uid: 999,
     gid: 999,
     setpriv: [
@@ -204,17 +225,17 @@ test('runAsNonRoot with a root image, and capabilities that reach out, are refus
 });
 
 test('the image’s own user, which runAsNonRoot cannot trust by its name', () => {
-  const user = { name: 'haproxy', uid: 99 };
-  expect(containerCredentials(podWith(), container, false, user)).toMatchObject({
+  const image = { ...imageOf('haproxy'), user: { name: 'haproxy', uid: 99 } };
+  expect(containerCredentials(podWith(), container, false, image)).toMatchObject({
     uid: 99,
     gid: 99,
   });
   const strict = podWith({ securityContext: { runAsNonRoot: true } });
-  expect(() => containerCredentials(strict, container, false, user)).toThrow(
+  expect(() => containerCredentials(strict, container, false, image)).toThrow(
     'image has non-numeric user (haproxy), cannot verify user is non-root',
   );
   const named = podWith({ securityContext: { runAsNonRoot: true, runAsUser: 5 } });
-  expect(containerCredentials(named, container, false, user)).toMatchObject({ uid: 5 });
+  expect(containerCredentials(named, container, false, image)).toMatchObject({ uid: 5 });
 });
 
 test('fields of the downward API, and one that is not there', () => {

@@ -41,7 +41,7 @@ interface LaunchRequest {
  */
 export async function launch(request: LaunchRequest): Promise<Instance> {
   const { node, pod, container, image } = request;
-  const credentials = containerCredentials(pod, container, node.rootless, image.user);
+  const credentials = containerCredentials(pod, container, node.rootless, image);
   const environment = containerEnvironment(node.store, pod, container, credentials.uid);
   // To Kubernetes an empty list is an absent one, and charts render both.
   const [command, given] = [container.command, container.args].map((list) =>

@@ -1,5 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
+import { shellStays } from './image-facts.ts';
 import type { ImageBase } from './image-match.ts';
 import { fstabPath } from './images.ts';
 
@@ -9,17 +10,14 @@ const absent: Readonly<Record<ImageBase, readonly string[]>> = {
   debian: ['curl', 'envsubst', 'git', 'ip', 'jq', 'netstat', 'ss', 'vi', 'wget'],
 };
 
-/**
- * Bash replaces itself with the last command of `sh -c SCRIPT`. The shell of busybox stays if the
- * script ends with a line break, as a YAML block does, and then keeps SIGTERM from that command.
- */
+/** Bash plays BusyBox's shell, but replaces itself with the last command unless `exit` follows. */
 export function withShellOfBase(
   base: ImageBase | null,
   argv: readonly string[],
 ): readonly string[] {
   return argv.map((word, at) => {
     const isScript = /(^|\/)sh$/.test(argv[at - 2] ?? '') && /^-\w*c/.test(argv[at - 1] ?? '');
-    return base === 'busybox' && isScript && word.endsWith('\n') ? `${word}\nexit\n` : word;
+    return base === 'busybox' && isScript && shellStays(base, word) ? `${word}\nexit\n` : word;
   });
 }
 

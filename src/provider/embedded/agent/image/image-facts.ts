@@ -1,4 +1,5 @@
 import { isBefore, type ServerVersion } from '../../../../redis/versions.ts';
+import type { ImageBase, Match } from './image-match.ts';
 
 /**
  * What differs between the versions of the official `redis` and `valkey/valkey` images. Bitnami's
@@ -46,4 +47,33 @@ function hasChange(version: string | null, firstVersions: readonly string[]): bo
   const patchOf = (text: string) => Number(text.split('.')[2] ?? Number.POSITIVE_INFINITY);
   const isLaterSeries = isBefore(first, version);
   return isLaterSeries || patchOf(version) >= patchOf(first);
+}
+
+/** A user of an image, with a group of the same name. */
+export interface Account {
+  readonly name: string;
+  readonly uid: number;
+  readonly gid: number;
+  readonly home: string;
+}
+
+/** The users that an image's Dockerfile adds. Alpine itself has a group 999, so the servers' is 1000. */
+export function accountsOf({ family, busybox, program, bitnami }: Match): readonly Account[] {
+  const server = { uid: 999, gid: busybox ? 1000 : 999, home: '/data' };
+  const all = [
+    { name: 'redis', ...server },
+    { name: 'valkey', ...server },
+    { name: 'node', uid: 1000, gid: 1000, home: '/home/node' },
+    { name: 'haproxy', uid: 99, gid: 99, home: '/var/lib/haproxy' },
+  ].sort((a, b) => Number(b.name === family) - Number(a.name === family));
+  // The image behind a program's path is unknown, so its scripts may name any of these users.
+  return program === null ? all.filter(({ name }) => name === family && !bitnami) : all;
+}
+
+/**
+ * Whether the image's `sh -c SCRIPT` stays above the last command, and so keeps SIGTERM from that
+ * command. Debian's always does. BusyBox's does if a line break follows the command, as in a YAML block.
+ */
+export function shellStays(base: ImageBase, script: string): boolean {
+  return base === 'debian' || /^\n\s*(#|$)/.test(script.slice(script.lastIndexOf('\n')));
 }

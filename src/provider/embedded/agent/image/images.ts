@@ -5,11 +5,10 @@ import { createInterface } from 'node:readline';
 import { mappedImageText } from '../../../../model/report.ts';
 import { runCommand } from '../container/command.ts';
 import { folders, mountAll } from '../kubelet/node-files.ts';
-import { serverIds } from '../kubelet/pod-etc.ts';
 import { bitnamiFiles, missingInLog, needsImageText } from './bitnami.ts';
 import { featureMissingIn, lacksPipefail } from './build-features.ts';
 import { failurePipe, toolFailures } from './busybox.ts';
-import type { ImageFacts } from './image-facts.ts';
+import { type Account, accountsOf, type ImageFacts } from './image-facts.ts';
 import { type ImageBase, type Match, matchImage, whyUnknown } from './image-match.ts';
 import { launcherScript } from './launcher.ts';
 import { foldersNeededBy } from './package-root.ts';
@@ -27,7 +26,8 @@ export interface Image {
   readonly command: readonly string[];
   readonly workingDir: string;
   /** Set for a server's official image. Without root, the owner of its folders is null. */
-  readonly server?: ImageFacts & { readonly owner: number | null };
+  readonly server?: ImageFacts & { readonly owner: Account | null };
+  readonly accounts: readonly Account[];
   readonly user: Programs['user'];
   readonly stopSignal: NodeJS.Signals;
   /** The folder that becomes /usr/local in the container. */
@@ -121,8 +121,9 @@ export class ImageStore {
       for (const name of ['chown', 'chgrp'])
         writeFileSync(join(bin, name), keepingOwner(name), { mode: 0o755 });
     await mountAll(this.#options.tools, binds);
-    const serverId = serverIds[programs.entrypoint.server?.user ?? ''] ?? null;
-    const owner = this.#options.rootless ? null : serverId;
+    const accounts = accountsOf(match);
+    const serverUser = accounts.find(({ name }) => name === programs.entrypoint.server?.user);
+    const owner = this.#options.rootless ? null : (serverUser ?? null);
     return {
       description,
       entrypoint: [
@@ -133,6 +134,7 @@ export class ImageStore {
       workingDir: programs.workingDir,
       ...(facts && { server: { ...facts, owner } }),
       user: programs.user,
+      accounts,
       stopSignal: programs.stopSignal,
       localFolder,
       ...(match.bitnami && { files: bitnamiFiles }),

@@ -76,7 +76,7 @@ export function layOutRoot(
     mkdirSync(join(root, dirname(path)), { recursive: true });
     writeFileSync(join(root, path), text);
   }
-  writeEtc(pod, join(root, 'etc'));
+  writeEtc(pod, image.accounts, join(root, 'etc'));
   writeMemoryLimit(container, join(root, 'sys/fs/cgroup'));
 
   const backings: Backing[] = [
@@ -89,7 +89,7 @@ export function layOutRoot(
   const { ownedFolders = {}, owner = null, hasDataVolume: hasVolume = false } = image.server ?? {};
   const makeOwned = (path: string, mode: number | undefined) => {
     mkdirSync(path, { recursive: true });
-    if (owner !== null) chownSync(path, owner, owner);
+    if (owner !== null) chownSync(path, owner.uid, owner.gid);
     if (mode !== undefined) chmodSync(path, mode);
   };
   for (const [name, mode] of Object.entries(ownedFolders)) makeOwned(join(root, name), mode);

@@ -34,13 +34,7 @@ const defaultCapabilities = [
 const grantable = [...defaultCapabilities, 'net_admin', 'ipc_lock', 'sys_nice', 'sys_resource'];
 
 /**
- * The primary groups of the images' users. Any other user has group 0, as in container runtimes.
- */
-const primaryGroups: Readonly<Record<number, number>> = { 999: 999, 998: 998, 1000: 1000, 99: 99 };
-
-/**
  * Applies the rules of the pod's and the container's securityContext.
- * @param user the image's user; the kubelet cannot tell whether a name stands for root
  * @param rootless there is only one user, so ids stay as they are, but capabilities are still
  * dropped
  * @throws ContainerConfigError when runAsNonRoot forbids it, or a capability is not available
@@ -49,13 +43,16 @@ export function containerCredentials(
   pod: Pod,
   container: Container,
   rootless: boolean,
-  user: Image['user'] = null,
+  { user, accounts }: Pick<Image, 'user' | 'accounts'> = { user: null, accounts: [] },
 ): Credentials {
   const own = container.securityContext ?? {};
   const shared = pod.spec.securityContext ?? {};
   const uid = own.runAsUser ?? shared.runAsUser ?? user?.uid ?? 0;
-  const gid = own.runAsGroup ?? shared.runAsGroup ?? primaryGroups[uid] ?? 0;
+  // A user whom the image does not know has group 0, as in container runtimes.
+  const gid =
+    own.runAsGroup ?? shared.runAsGroup ?? accounts.find((one) => one.uid === uid)?.gid ?? 0;
   const mustBeOther = own.runAsNonRoot ?? shared.runAsNonRoot;
+  // The kubelet cannot tell whether a name stands for root.
   if (mustBeOther && user?.name && (own.runAsUser ?? shared.runAsUser) === undefined) {
     throw new ContainerConfigError(
       `container has runAsNonRoot and image has non-numeric user (${user.name}), cannot verify user is non-root`,

@@ -1,16 +1,14 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Account } from '../image/image-facts.ts';
 import { dnsIp } from '../network/addresses.ts';
 import type { Pod } from '../store/pod-objects.ts';
 import { hostnameOf } from './pod-facts.ts';
 
-/** The uid and gid of the servers' users, by name. */
-export const serverIds: Readonly<Record<string, number>> = { redis: 999, valkey: 998 };
-
 /**
  * Writes a container's own /etc with names, users and the resolver; nothing comes from the host.
  */
-export function writeEtc(pod: Pod, etc: string): void {
+export function writeEtc(pod: Pod, accounts: readonly Account[], etc: string): void {
   const hostname = hostnameOf(pod);
   const namespace = pod.metadata.namespace;
   const ip = pod.status.podIP ?? '';
@@ -20,19 +18,17 @@ export function writeEtc(pod: Pod, etc: string): void {
   const aliases = (pod.spec.hostAliases ?? []).map(
     (alias) => `${alias.ip}\t${(alias.hostnames ?? []).join('\t')}\n`,
   );
+  const users = accounts.map(
+    ({ name, uid, gid, home }) => `${name}:x:${uid}:${gid}::${home}:/bin/sh\n`,
+  );
+  const groups = accounts.map(({ name, gid }) => `${name}:x:${gid}:\n`);
   const files: Record<string, string> = {
     hostname: `${hostname}\n`,
     hosts: `127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n${ip}\t${fqdn}\n${aliases.join('')}`,
     'resolv.conf': resolverOf(pod),
     'nsswitch.conf': 'passwd: files\ngroup: files\nshadow: files\nhosts: files dns\n',
-    passwd: `root:x:0:0:root:/root:/bin/sh
-redis:x:${serverIds.redis}:${serverIds.redis}::/data:/bin/sh
-valkey:x:${serverIds.valkey}:${serverIds.valkey}::/data:/bin/sh
-node:x:1000:1000::/home/node:/bin/sh
-haproxy:x:99:99::/var/lib/haproxy:/bin/sh
-nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin
-`,
-    group: `root:x:0:\nredis:x:${serverIds.redis}:\nvalkey:x:${serverIds.valkey}:\nnode:x:1000:\nhaproxy:x:99:\nnogroup:x:65534:\n`,
+    passwd: `root:x:0:0:root:/root:/bin/sh\n${users.join('')}nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin\n`,
+    group: `root:x:0:\n${groups.join('')}nogroup:x:65534:\n`,
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(etc, name), text);
   if (existsSync('/etc/alternatives')) mkdirSync(join(etc, 'alternatives'));
