@@ -51,6 +51,7 @@ import { type ClientEvidence, type Evidence, ofKind, type RunIndex } from './run
 import { lastActionLines } from './seen/last-actions.ts';
 import { lossLines } from './seen/lines.ts';
 import { lossEvidence } from './seen/loss.ts';
+import { unjudgedExporters } from './structure/metrics.ts';
 import { faultVerdicts } from './verdict/fault-verdicts.ts';
 import { leftOutFailovers } from './verdict/left-out.ts';
 import { declaredExemptions, notJudgedOf } from './verdict/not-judged.ts';
@@ -202,6 +203,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
       ...applicationExemptions(input),
       ...input.routes.exemptions,
       ...(lines?.exemptions ?? []),
+      ...unjudgedExporters(run),
       ...declaredExemptions(observed),
     ].filter(({ check }) => !run.notApplicable.includes(check)),
     findings,

@@ -12,6 +12,9 @@ export interface FatalRefusal {
   readonly text: string;
 }
 
+/** What embedded logs, before the host's name, where a Sentinel older than 6.2 would exit. */
+export const unresolvedHostText = 'A Sentinel before 6.2 exits here, because it cannot resolve';
+
 const serving = /Ready to accept connections|ready to accept connections on port|Sentinel ID is/;
 /** A lookup that failed, in Redis or in the start script. The name may resolve next time. */
 const unresolved =

@@ -3,6 +3,7 @@ import { withConnection } from '../redis/open-connection.ts';
 import { type Environment, integer } from './environment.ts';
 import { type HttpService, sendText, serveHttp } from './http.ts';
 import { loginsOf } from './logins.ts';
+import { refusedInputMark } from './observer/observer-protocol.ts';
 
 const timeoutMs = 1000;
 
@@ -11,6 +12,12 @@ const timeoutMs = 1000;
  * that redis_exporter uses: whether it is up, its role, its replicas and its link to its master.
  */
 export async function startExporter(env: Environment): Promise<HttpService> {
+  const port = integer(env, 'PORT', 9121, { low: 0, high: 65_535 });
+  if (env.REFUSED_INPUT) {
+    // Probes may ask for any path, because the input may have moved the metrics.
+    const text = `# ${refusedInputMark}${env.REFUSED_INPUT}\n`;
+    return serveHttp(async (_, response) => sendText(response, 200, text), port);
+  }
   const login = loginsOf(env).data;
   const ports = { low: 1, high: 65_535 };
   const address = {
@@ -19,15 +26,12 @@ export async function startExporter(env: Environment): Promise<HttpService> {
   };
   const info = () =>
     withConnection({ ...login, address }, timeoutMs, (one) => one.send(['INFO']).then(String));
-  return serveHttp(
-    async (request, response) => {
-      // The same paths as in redis_exporter, for the kubelet.
-      if (request.url === '/' || request.url === '/health') return sendText(response, 200, 'ok\n');
-      if (request.url !== '/metrics') return sendText(response, 404, 'GET /metrics\n');
-      sendText(response, 200, metricsOf(await info().catch(() => null)));
-    },
-    integer(env, 'PORT', 9121, { low: 0, high: 65_535 }),
-  );
+  return serveHttp(async (request, response) => {
+    // The same paths as in redis_exporter, for the kubelet.
+    if (request.url === '/' || request.url === '/health') return sendText(response, 200, 'ok\n');
+    if (request.url !== '/metrics') return sendText(response, 404, 'GET /metrics\n');
+    sendText(response, 200, metricsOf(await info().catch(() => null)));
+  }, port);
 }
 
 /**

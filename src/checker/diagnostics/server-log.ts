@@ -1,4 +1,5 @@
 /** The reasons that Redis logs when it refuses to start or to sync, each with its own remedy. */
+import { unresolvedHostText } from '../../expectations/never-starts.ts';
 import { redisConf } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import {
@@ -81,6 +82,15 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
     return {
       text: `does not find its configuration file ${path}`,
       advice: { summary, at: inEitherWorkload },
+    };
+  }
+  if (lines.some((line) => line.includes(unresolvedHostText))) {
+    return {
+      text: 'cannot resolve a host name in its configuration',
+      advice: {
+        summary: 'Correct the host name, or let the start script wait until the name resolves',
+        at: atSentinelSetting('monitor'),
+      },
     };
   }
   if (lines.some((line) => /Can't resolve instance hostname/.test(line))) {

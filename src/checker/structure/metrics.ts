@@ -1,3 +1,4 @@
+import type { CheckExemption } from '../../model/verdict/exemption.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { livePods } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
@@ -24,7 +25,10 @@ export function metricsFinding(run: RunIndex): Finding | null {
   const mismatches = after.filter((one) => one.mismatch !== null);
   const confirmed = mismatches.filter(({ said: scrape }) => !mayBeSlow(run, scrape));
   // A wrong answer after a fault that the plan claims to survive is not excused by another one.
-  const worst = confirmed.find(({ claimed }) => claimed) ?? confirmed[0];
+  const worst =
+    confirmed.find(({ claimed, isOld }) => claimed && !isOld) ??
+    confirmed.find(({ isOld }) => isOld) ??
+    confirmed[0];
   const first = worst ?? mismatches[0] ?? null;
   return {
     id: 'metrics',
@@ -32,7 +36,7 @@ export function metricsFinding(run: RunIndex): Finding | null {
     expected:
       'after the fault, the exporter in each pod reports redis_up 1 and the role that its server has',
     observed:
-      first?.mismatch ??
+      (first && `${first.mismatch}${first.isOld ? ', as it did before any fault' : ''}`) ??
       (after.length === 0
         ? 'no exporter was asked after a fault'
         : after.length === 1
@@ -44,10 +48,22 @@ export function metricsFinding(run: RunIndex): Finding | null {
     ...(worst
       ? {
           symptoms: [{ kind: 'exporter-wrong', up: worst.said.up }] as const,
-          faultId: worst.said.faultId,
+          ...(!worst.isOld && { faultId: worst.said.faultId }),
         }
       : {}),
   };
+}
+
+/** The exporters for which embedded's stand-in gave no metrics. */
+export function unjudgedExporters({ events }: RunIndex): readonly CheckExemption[] {
+  return ofKind(events, 'metrics')
+    .filter(({ refusal }) => refusal !== undefined)
+    .map(({ container, refusal }) => ({
+      type: 'stand-in-input',
+      check: 'metrics',
+      subject: { kind: 'data', name: `the metrics of the container ${container}` },
+      reason: `embedded's exporter does not support ${refusal}; run with --provider kind`,
+    }));
 }
 
 /** Pods that had a working exporter at some time, by name, with its container. */
@@ -60,9 +76,13 @@ function exportersOf(run: RunIndex): ReadonlySet<string> {
       .map((event) => event.pod.containers.some(({ name }) => name === container));
     return states.includes(true) && states.at(-1) === false;
   };
+  const scrapes = ofKind(run.events, 'metrics');
+  const refused = new Set(scrapes.filter(({ refusal }) => refusal).map(nameOf));
   return new Set(
-    ofKind(run.events, 'metrics').flatMap((scrape) =>
-      scrape.up === null || isRemoved(scrape) ? [] : [nameOf(scrape)],
+    scrapes.flatMap((scrape) =>
+      scrape.up === null || isRemoved(scrape) || refused.has(nameOf(scrape))
+        ? []
+        : [nameOf(scrape)],
     ),
   );
 }
@@ -76,24 +96,41 @@ interface JudgedScrape {
   readonly mismatch: string | null;
   /** Whether the plan claims that the set-up survives the fault. */
   readonly claimed: boolean;
+  /** The exporter was wrong in the same way before the first fault, so no fault is to blame. */
+  readonly isOld: boolean;
 }
 
 /** What the exporters of the servers that answered said after a fault. */
 function scrapesAfter(
-  { events, plan }: RunIndex,
+  run: RunIndex,
   fault: IndexedFault,
   exporters: ReadonlySet<string>,
 ): readonly JudgedScrape[] {
-  return ofKind(events, 'metrics')
+  return ofKind(run.events, 'metrics')
     .filter(({ faultId, stage }) => faultId === fault.id && stage === 'after')
     .filter((scrape) => exporters.has(nameOf(scrape)))
     .flatMap((scrape) => {
       const role = fault.after.views.get(scrape.uid)?.server?.replication.role;
-      const claimed = isClaimed(fault, plan.faults.claims);
+      const claimed = isClaimed(fault, run.plan.faults.claims);
       return role === undefined
         ? []
-        : [{ said: scrape, role, mismatch: mismatchOf(scrape, role), claimed }];
+        : [
+            {
+              said: scrape,
+              role,
+              mismatch: mismatchOf(scrape, role),
+              claimed,
+              isOld: wasWrongAtFirst(run, scrape),
+            },
+          ];
     });
+}
+
+function wasWrongAtFirst({ events, faults: [fault] }: RunIndex, later: Scrape): boolean {
+  const scrape = ofKind(events, 'metrics').find((one) => nameOf(one) === nameOf(later));
+  if (scrape?.stage !== 'before' || scrape.faultId !== fault?.id) return false;
+  const role = fault.before.views.get(scrape.uid)?.server?.replication.role;
+  return role !== undefined && scrape.up === later.up && mismatchOf(scrape, role) !== null;
 }
 
 function mismatchOf(scrape: Scrape, role: string): string | null {

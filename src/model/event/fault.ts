@@ -339,4 +339,6 @@ export interface MetricsEvent {
   readonly asked: number;
   /** The reason when `up` is null. */
   readonly error: string | null;
+  /** The flag, variable or address for which embedded's stand-in gave no metrics. */
+  readonly refusal?: string;
 }

@@ -166,6 +166,9 @@ export interface ScrapeRequest {
 /** The error of an endpoint that answers, but is no exporter of Redis. */
 export const noRedisUp = 'no redis_up';
 
+/** Begins the comment in which our stand-in for an exporter names an input that it cannot follow. */
+export const refusedInputMark = 'the stand-in does not support ';
+
 export interface ScrapeReply {
   /** `redis_up`; null when it is missing. */
   readonly up: boolean | null;
@@ -173,6 +176,7 @@ export interface ScrapeReply {
   readonly role: string | null;
   /** The reason when `up` is null: an error code, `timeout`, `HTTP 503`, `noRedisUp`. */
   readonly error: string | null;
+  readonly refusal?: string;
 }
 
 /** `POST /connections`: counts a server's clients by address. */

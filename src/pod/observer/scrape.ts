@@ -1,7 +1,7 @@
 import { get } from 'node:http';
 import { describeError } from '../../model/errors.ts';
 import type { Address } from '../../redis/address.ts';
-import { noRedisUp, type ScrapeReply } from './observer-protocol.ts';
+import { noRedisUp, refusedInputMark, type ScrapeReply } from './observer-protocol.ts';
 
 /**
  * An exporter of a whole database fleet may send much, but anything longer than this is not about
@@ -47,7 +47,9 @@ export function scrape({ host, port }: Address, timeoutMs: number): Promise<Scra
 export function readMetrics(text: string): ScrapeReply {
   const up = /^redis_up(?:\{[^}\n]*\})?[ \t]+(\S+)/m.exec(text)?.[1];
   const role = /^redis_instance_info\{(?:[^}\n]*,)?role="([^"\n]*)"/m.exec(text)?.[1];
+  const refusal = new RegExp(`^# ${refusedInputMark}(.{1,100})`).exec(text)?.[1];
   return {
+    ...(refusal && { refusal }),
     up: up === undefined ? null : Number(up) === 1,
     role: role || null,
     error: up === undefined ? noRedisUp : null,

@@ -56,6 +56,31 @@ describe('metrics', () => {
     expect(metrics(evaluation).faultId).toBe('f1');
     expect(metrics(evaluation).cause?.id).toBe(cause);
   });
+  test('fail without blaming the fault where an exporter was as wrong before it', () => {
+    const evaluation = asked(({ pod }) => (pod === 'redis-4' ? { up: false, role: null } : {}));
+    expect(evaluation.verdict).toBe('fail');
+    expect(metrics(evaluation).observed).toContain('as it did before any fault');
+    expect(metrics(evaluation).faultId).toBeUndefined();
+    expect(metrics(evaluation).cause?.id).toBe('exporter-cannot-connect');
+  });
+  test('blame the fault for a new defect beside an old one', () => {
+    const evaluation = asked(({ pod, stage }) =>
+      pod === 'redis-1' || (pod === 'redis-4' && stage === 'after')
+        ? { up: false, role: null }
+        : {},
+    );
+    expect(metrics(evaluation).observed).toContain('redis-4');
+    expect(metrics(evaluation).faultId).toBe('f1');
+  });
+  test('are listed as not judged where the stand-in refuses an input', () => {
+    const refusal = { up: null, role: null, error: 'no redis_up', refusal: 'a password file' };
+    for (const evaluation of [asked(() => refusal), afterwards('redis-3', refusal)]) {
+      expect(evaluation.verdict).toBe('pass');
+      expect(evaluation.notJudged).toMatchObject([
+        { type: 'stand-in-input', reason: expect.stringContaining('a password file') },
+      ]);
+    }
+  });
   test('ignore what the exporter reported before the fault', () => {
     const early = asked(({ stage }) => (stage === 'before' ? { up: false, role: null } : {}));
     expect(metrics(early).verdict).toBe('pass');

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { metricsOf } from '../../../../src/pod/exporter.ts';
+import { metricsOf, startExporter } from '../../../../src/pod/exporter.ts';
 import { serveHttp } from '../../../../src/pod/http.ts';
 import { readMetrics, scrape } from '../../../../src/pod/observer/scrape.ts';
 
@@ -20,6 +20,17 @@ describe('what an exporter says', () => {
   });
   test('another program’s metrics are no Redis’', () => {
     expect(readMetrics('go_goroutines 9\n')).toMatchObject({ up: null, error: 'no redis_up' });
+  });
+  test('our stand-in names the input that it refuses, and gives no redis_up', async () => {
+    const service = await startExporter({ PORT: '0', REFUSED_INPUT: 'a password file' });
+    const reply = await scrape({ host: '127.0.0.1', port: service.port }, 5000);
+    await service.stop(0, 0);
+    expect(reply).toEqual({
+      up: null,
+      role: null,
+      error: 'no redis_up',
+      refusal: 'a password file',
+    });
   });
   test('an exporter that does not answer yields no values', async () => {
     const service = await serveHttp(() => {}, 0, '127.0.0.1');

@@ -127,3 +127,13 @@ test.each(['nc', 'nslookup', 'ping'] as const)('%s reports a missing busybox', a
   expect((await run(busyboxPrograms('1.36', null)[name].script, ['127.0.0.1'])).code).toBe(127);
   expect(readFileSync(pipe, 'utf8')).toBe('busybox\n');
 });
+
+test('nc reports an option of the images that it lacks, and fails at one that they lack too', async () => {
+  const { script } = busyboxPrograms(null, '/bin/busybox').nc;
+  const pipe = join(folder, failurePipe);
+  writeFileSync(pipe, '');
+  expect((await run(script, ['-Q', '127.0.0.1', '1'])).code).toBe(1);
+  expect(readFileSync(pipe, 'utf8')).toBe('');
+  await run(script, ['-zu', '127.0.0.1', '1']);
+  expect(readFileSync(pipe, 'utf8')).toBe('nc_option\n');
+});

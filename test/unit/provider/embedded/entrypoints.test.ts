@@ -15,10 +15,11 @@ import {
   entrypoints,
   onlyProgram,
 } from '../../../../src/provider/embedded/agent/image/entrypoints.ts';
+import { redisExporter } from '../../../../src/provider/embedded/agent/image/exporter-stand-in.ts';
 import { launcherScript } from '../../../../src/provider/embedded/agent/image/launcher.ts';
 import {
+  hostLookups,
   localServer,
-  redisExporter,
   stepDown,
 } from '../../../../src/provider/embedded/agent/image/stand-ins.ts';
 import {
@@ -424,6 +425,22 @@ it('haproxy stays in the foreground as master and worker', () => {
   expect(ranLast(run(scriptOf('haproxy'), ['other', '-f']))).toBe('other -f');
 });
 
+it.each([
+  ['sentinel monitor main kv 6379 2', [], true],
+  ['sentinel monitor main 10.0.0.1 6379 2\n# sentinel monitor main absent 6379 2', [], true],
+  ['SENTINEL monitor main "absent" 6379 2', [], false],
+  ['sentinel monitor main kv 6379 2\nsentinel known-replica main absent 6379', [], false],
+  ['port 26379', ['--sentinel', 'monitor', 'main', 'absent', '6379', '2'], false],
+])('a Sentinel before 6.2 with %j and %j gets past its lookups: %s', (text, args, starts) => {
+  program('getent', '#!/bin/sh\n[ "$2" = kv ]\n');
+  writeFileSync(join(data, 'sentinel.conf'), text);
+  const said = run(`#!/bin/sh\nexec 2>&1\n${hostLookups}\necho started`, [
+    'sentinel.conf',
+    ...args,
+  ]);
+  expect(said).toMatch(starts ? /^started$/ : /cannot resolve absent$/);
+});
+
 describe('redis_exporter', () => {
   const told = (args: readonly string[], env: Record<string, string> = {}) => {
     program(
@@ -444,7 +461,25 @@ describe('redis_exporter', () => {
     expect(told([], { REDIS_ADDR: 'redis://u:p:q@redis:7001/0' })).toBe(
       'pod.cjs exporter for u:p:q@redis:7001 at 9121',
     );
-    expect(told([], { REDIS_ADDR: 'rediss://localhost:6379' })).toBe('');
+  });
+  const address = 'the form of its address';
+  it.each([
+    [[], { REDIS_ADDR: 'rediss://localhost:6379' }, address],
+    [[], { REDIS_ADDR: 'valkeys://localhost:6379' }, address],
+    [[], { REDIS_ADDR: 'redis://u:p%40q@localhost' }, address],
+    [[], { REDIS_ADDR: '' }, address],
+    [['-redis.addr', 'unix:///run/redis.sock'], {}, address],
+    [['--web.listen-address=127.0.0.1:9121'], {}, 'the address on which it listens'],
+    [['--basic-auth-password=secret'], {}, 'the flag --basic-auth-password'],
+    [[], { REDIS_EXPORTER_NAMESPACE: 'kv' }, 'the variable REDIS_EXPORTER_NAMESPACE'],
+    [[], { REDIS_PASSWORD_FILE: '/p' }, 'a password file'],
+    [[], { REDIS_PASSWORD_FILE: '/p', REDIS_PASSWORD: 'p' }, ''],
+    [['--redis.password', '-secret', '--check-keys', 'a', '--debug'], {}, ''],
+    [[], { REDIS_EXPORTER_INCL_SYSTEM_METRICS: 'true', REDIS_EXPORTER_SCRIPT: '' }, ''],
+    [[], { REDIS_EXPORTER_SERVICE_HOST: '10.0.0.1', REDIS_EXPORTER_PORT: 'tcp://a:1' }, ''],
+  ])('with %j and %j, refuses %j', (args, env, refused) => {
+    program('node', '#!/bin/sh\necho "RAN [$REFUSED_INPUT]"\n');
+    expect(ranLast(run(redisExporter('pod.cjs'), args, env))).toBe(`[${refused}]`);
   });
   it('is what its image runs, unless something else is asked for', () => {
     program('redis_exporter');

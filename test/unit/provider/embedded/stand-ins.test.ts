@@ -113,6 +113,16 @@ describe('a server that does not start', () => {
     ['valkey:9.1', 'because of ACL errors: /acl:1: Syntax error.', 'undecided'],
     ['redis', log('replicaof 6379', 'wrong number of arguments'), 'judged'],
     ['redis', log('sentinel monitor m a 1 2', "Can't resolve instance hostname."), 'judged'],
+    ['redis:6.2', log('sentinel monitor m a 1 2', "Can't resolve instance hostname."), 'judged'],
+    ['redis:6', log('sentinel monitor m a 1 2', "Can't resolve instance hostname."), 'judged'],
+    ['redis:6.0', log('sentinel monitor m a 1 2', "Can't resolve instance hostname."), 'gap'],
+    ['redis:4.0.2', log('sentinel monitor m a 1 2', "Can't resolve instance hostname."), 'gap'],
+    ['redis:6.0', log('sentinel monitor m a 1 0', 'Quorum must be 1 or greater.'), 'judged'],
+    ['redis:6.2', log('save 900 1 # hourly', 'Invalid save parameters'), 'gap'],
+    ['redis:6.2', log('save 0 1', 'Invalid save parameters'), 'judged'],
+    ['redis:7.2', log('save 900 1 # hourly', 'Invalid save parameters'), 'judged'],
+    ['redis:7.2', log('cluster-ping-interval 100'), 'gap'],
+    ['redis:7.2', log('maxmemory 1 2'), 'judged'],
     ['redis', 'no pod is behind 10.244.0.5', 'judged'],
   ])('for %s, %j is: %s', (image, text, expected) => {
     expect(outcome(standIn(image), refusalInLog(standIn(image), text))).toBe(expected);

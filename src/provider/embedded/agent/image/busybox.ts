@@ -11,6 +11,8 @@ export const toolFailures = {
     'a pod called nc, nslookup or ping, which the embedded provider takes from busybox, and busybox is not installed here (Debian: apt-get install busybox-static); install it, or run with --provider kind',
   net_raw:
     "a pod called ping without the NET_RAW capability, which this machine's busybox needs although the image's may not; run with --provider kind",
+  nc_option:
+    "a pod called nc with -u, -b or -o, which the images have and embedded's nc lacks; run with --provider kind",
 } as const;
 
 const fail = (key: keyof typeof toolFailures) => `{ echo ${key} >${own(failurePipe)}; exit 127; }`;
@@ -44,7 +46,7 @@ export function busyboxPrograms(version: string | null, busybox: string | null) 
 const netcat = `options='' host='' port='' scan=false verbose=false
 while [ $# -gt 0 ]; do
   OPTIND=1
-  while getopts zvnklew:p:i:s: option; do
+  while getopts zvnkleubo:w:p:i:s: option; do
     case $option in
       z) scan=true ;;
       v) verbose=true ;;
@@ -52,6 +54,7 @@ while [ $# -gt 0 ]; do
       k | l) options="$options -l" ;;
       e) shift $((OPTIND - 1)); exec ${own('nc')} $options $host $port -e "$@" ;;
       w | p | i) options="$options -$option $OPTARG" ;;
+      u | b | o) ${fail('nc_option')} ;;
       *) exit 1 ;;
     esac
   done

@@ -14,7 +14,7 @@ import { launcherScript } from './launcher.ts';
 import { foldersNeededBy } from './package-root.ts';
 import { type Programs, programsFor } from './programs.ts';
 import { type Refusal, refusalInLog, refusalMessage } from './refusals.ts';
-import { exporterLacksTls, initProcess, keepingOwner } from './stand-ins.ts';
+import { initProcess, keepingOwner } from './stand-ins.ts';
 import type { Tools } from './tools.ts';
 import type { YoungerOptions } from './younger-options.ts';
 
@@ -161,10 +161,6 @@ export class ImageStore {
         if (lacksPipefail(log)) {
           this.#options.onToolFailure(
             `a script in ${reference} sets pipefail, which this machine's sh lacks and that of newer images has; run with --provider kind`,
-          );
-        } else if (log.includes(exporterLacksTls)) {
-          this.#options.onToolFailure(
-            `${reference}: ${exporterLacksTls}; run with --provider kind`,
           );
         } else if (missing) missed(missing);
       },

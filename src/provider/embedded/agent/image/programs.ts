@@ -5,12 +5,19 @@ import { projectFolder } from '../../../../kube/shipped-files.ts';
 import { unbuiltOptions } from './build-features.ts';
 import { busyboxPrograms } from './busybox.ts';
 import { type Entrypoint, entrypoints, onlyProgram } from './entrypoints.ts';
+import { redisExporter } from './exporter-stand-in.ts';
 import { type ImageFacts, imageFacts } from './image-facts.ts';
 import type { Match } from './image-match.ts';
 import { muslPrograms } from './musl.ts';
 import { startedInPlace } from './package-root.ts';
-import { hasStricterSentinel, isAnotherVersion, lacksModules, type StandIn } from './refusals.ts';
-import { localCli, localServer, redisExporter, sentinelTrial, stepDown } from './stand-ins.ts';
+import {
+  hasStricterSentinel,
+  isAnotherVersion,
+  isStricterIn,
+  lacksModules,
+  type StandIn,
+} from './refusals.ts';
+import { hostLookups, localCli, localServer, sentinelTrial, stepDown } from './stand-ins.ts';
 import { findProgram } from './tools.ts';
 import { type YoungerOptions, youngerOptions } from './younger-options.ts';
 
@@ -212,8 +219,10 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
   const younger = { ...ofVersion, leftOut: [...ofVersion.leftOut, ...unbuilt], unbuilt };
   const help = cli && isAnotherVersion(standIn) ? await helpOf(cli) : null;
   const files: Record<string, { file: string; script?: string }> = {};
-  const trial = (name: string) =>
-    hasStricterSentinel(standIn) ? sentinelTrial('/usr/local/libexec/image', name) : '';
+  const trial = (name: string) => {
+    if (isStricterIn(standIn, 'resolve-hostnames')) return hostLookups;
+    return hasStricterSentinel(standIn) ? sentinelTrial('/usr/local/libexec/image', name) : '';
+  };
   // The Valkey image has the redis-* names too.
   for (const name of valkeyFirst ? ['valkey', 'redis'] : ['redis']) {
     const script = localServer(
@@ -233,7 +242,7 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
     const watched = help && localCli('/usr/local/libexec/image', `${name}-cli`, help, standIn);
     files[`${name}-cli`] = { file: cli, ...(watched && { script: watched }) };
   }
-  if (hasStricterSentinel(standIn)) {
+  if (trial('redis-sentinel')) {
     const script = `#!/bin/sh\n${trial('redis-sentinel')}\nexec /usr/local/libexec/image/redis-sentinel "$@"\n`;
     files['redis-sentinel'] = { file: server, script };
   }

@@ -1,6 +1,7 @@
 import { modulesFolder, ofModule } from '../../../../expectations/image-modules.ts';
 import { unresolvedDirectives } from '../../../../expectations/log-lines.ts';
 import {
+  directiveTable,
   hasTrait,
   isBefore,
   knows,
@@ -11,6 +12,8 @@ import {
   releases,
   removedOption,
   type ServerVersion,
+  type Trait,
+  versionsByDirective,
 } from '../../../../redis/versions.ts';
 import { youngerOptions } from './younger-options.ts';
 
@@ -26,9 +29,9 @@ export interface StandIn {
 export interface Refusal {
   /**
    * `choice` is a word that a known option does not offer, and `value` any other value of one.
-   * `ignored` is an unknown option of a Sentinel.
+   * `ignored` is an unknown option of a Sentinel, and `form` a line that only older versions take.
    */
-  readonly kind: Listed | 'choice' | 'value' | 'ignored';
+  readonly kind: Listed | 'choice' | 'value' | 'ignored' | 'form';
   readonly name: string;
 }
 
@@ -63,9 +66,11 @@ export function lackedOptions(standIn: StandIn): readonly string[] {
 }
 
 /** The options that the local server takes, although the named version would exit at them. */
-export function surplusOptions({ named, local }: StandIn): readonly string[] {
+export function surplusOptions(standIn: StandIn): readonly string[] {
+  const { named, local } = standIn;
   // Patch releases of 6.0 got some options of 6.2.
-  if (!knows(named, { redis: '6.2', valkey: '7.2' })) return [];
+  if (!knows(named, { redis: '6.2', valkey: '7.2' }))
+    return isStricterIn(standIn, 'resolve-hostnames') ? ['sentinel resolve-hostnames'] : [];
   const undated = namesIn(
     releases.filter(({ orEarlier }) => orEarlier),
     'option',
@@ -97,6 +102,35 @@ export function hasStricterSentinel({ named, local, chosen }: StandIn): boolean 
   return (
     !chosen && hasTrait(named, 'keeps-unknown-options') && !hasTrait(local, 'keeps-unknown-options')
   );
+}
+
+/** Whether the local version makes a demand that the named one is known not to make. */
+export function isStricterIn({ named, local, chosen }: StandIn, trait: Trait): boolean {
+  return !chosen && !hasTrait(named, trait) && hasTrait(local, trait);
+}
+
+/** The form of a refused line, if the named version takes that form. */
+function olderForm(standIn: StandIn, words: readonly string[], reason: string): string | null {
+  // The name resolves, because `hostLookups` has passed.
+  if (/resolve.* hostname/.test(reason) && isStricterIn(standIn, 'resolve-hostnames'))
+    return `a host name in sentinel ${words[1]}`;
+  // Older versions check a save line only if it has two values.
+  if (
+    words[0] === 'save' &&
+    words.length !== 3 &&
+    reason.includes('Invalid save') &&
+    isStricterIn(standIn, 'strict-save-line')
+  )
+    return 'this form of save';
+  return null;
+}
+
+/** Whether a real program of this minor version knew the directive; null if none was asked. */
+function tableHas({ family, version }: ServerVersion, directive: string): boolean | null {
+  const key = `${family} ${/^\d+\.\d+/.exec(version ?? '')?.[0]}`;
+  return key in directiveTable.versions
+    ? !!versionsByDirective.get(directive)?.includes(key)
+    : null;
 }
 
 const unknownName = /^(Bad directive|Unrecognized sentinel).*/;
@@ -131,6 +165,8 @@ export function refusalInLog(standIn: StandIn, log: string): Refusal | null {
 
 function refusedOption(standIn: StandIn, line: string, reason: string): Refusal | null {
   const [first = '', ...values] = line.toLowerCase().replaceAll('"', '').split(/\s+/);
+  const form = olderForm(standIn, [first, ...values], reason);
+  if (form !== null) return { kind: 'form', name: form };
   const listed = [...younger(standIn, 'option'), ...namesIn(releases, 'option')].find((name) => {
     const [option, value] = name.split(' ');
     return option === first && (value === undefined || values.includes(value));
@@ -149,7 +185,8 @@ function refusedOption(standIn: StandIn, line: string, reason: string): Refusal 
 /** Whether the named version has what its stand-in refused. */
 function namedHas(standIn: StandIn, { kind, name }: Refusal): 'yes' | 'no' | 'unknown' {
   const { named, local, chosen } = standIn;
-  if (kind === 'ignored') return 'yes';
+  if (kind === 'ignored' || kind === 'form') return 'yes';
+  if (kind === 'option' && tableHas(named, name) && tableHas(local, name) === false) return 'yes';
   const isListed = kind !== 'choice' && kind !== 'value';
   const others = isListed ? younger(standIn, kind) : [];
   const known = kind === 'command' ? youngerCommands(standIn) : others;
@@ -166,7 +203,7 @@ function namedHas(standIn: StandIn, { kind, name }: Refusal): 'yes' | 'no' | 'un
   return isBefore(listedUpTo[named.family], newest) ? 'unknown' : 'no';
 }
 
-const kindNames: Readonly<Record<Refusal['kind'], string>> = {
+const kindNames: Readonly<Record<Exclude<Refusal['kind'], 'form'>, string>> = {
   flag: 'the redis-cli option',
   command: 'the command',
   option: 'the option',
@@ -186,6 +223,8 @@ export function refusalMessage(
   description: string,
   isBitnami = false,
 ): string | null {
+  if (refusal.kind === 'form')
+    return `${description}, which exits at ${refusal.name}. The image's version accepts that line, so the run gives no verdict; run with --provider kind`;
   if (refusal === imageModules) {
     if (!lacksModules(standIn)) return null;
     return `${description}, without the image's modules, and the set-up loads one; run with --provider kind`;

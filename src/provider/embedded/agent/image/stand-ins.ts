@@ -1,4 +1,5 @@
 import { bitnamiModuleDirective } from '../../../../expectations/image-modules.ts';
+import { unresolvedHostText } from '../../../../expectations/never-starts.ts';
 import { hasTrait, knows } from '../../../../redis/versions.ts';
 import { failurePipe } from './busybox.ts';
 import type { Match } from './image-match.ts';
@@ -6,8 +7,6 @@ import { type StandIn, youngerCommands } from './refusals.ts';
 import type { YoungerOptions } from './younger-options.ts';
 
 /** Wrappers that let a local program take the place of one in a public image. */
-
-export const exporterLacksTls = 'this stand-in for redis_exporter speaks no TLS';
 
 /**
  * Plays tini, which the host may lack: runs its arguments as a child, forwards signals to that child
@@ -99,6 +98,15 @@ export function sentinelTrial(folder: string, name: string): string {
   const directive = `/^>>> /{N;s/^>>> '\\([^[:space:]]*\\)[[:space:]].*\\nBad directive.*/ignored \\1/p;}`;
   return `[ ! -f "$1" ] || ${folder}/${name} "$@" --port none 2>&1 </dev/null | sed -n "${directive}" >${folder}/${failurePipe}`;
 }
+
+/**
+ * A command that exits, as a Sentinel before 6.2 does, if a host in its configuration does not resolve.
+ * A later Sentinel refuses every host name in the same words, so its own exit would not tell.
+ */
+export const hostLookups = `for host in $({ [ ! -f "$1" ] || cat "$1"; echo; printf '%s\\n' " $*" | sed 's/ --/\\n/g'; } | tr -d "\\"'" |
+  sed -nE 's/^\\s*sentinel\\s+(monitor|known-\\w+)\\s+\\S+\\s+(\\S+)\\s+[0-9]+(\\s.*)?$/\\2/Ip' | grep -vE '^[0-9.]+$|^[0-9a-f]*:.*:'); do
+  getent ahosts "$host" >/dev/null || { echo "${unresolvedHostText} $host" >&2; exit 1; }
+done`;
 
 function withoutYounger(
   program: string,
@@ -194,40 +202,3 @@ exec ${folder}/\${0##*/} --reuid="$user" --regid="$group" --clear-groups "$@"
 `;
   return `#!/bin/sh\n${canBecomeUser ? become : 'shift\nexec "$@"\n'}`;
 }
-
-/**
- * Plays redis_exporter as far as Prometheus and probes can see, with our own exporter and the
- * original's flags and variables. It does not support TLS, and says so.
- * @param program the path of our bundled programs in the container
- */
-export const redisExporter = (program: string) => `#!/bin/sh
-address=\${REDIS_ADDR:-redis://localhost:6379}
-listen=\${REDIS_EXPORTER_WEB_LISTEN_ADDRESS:-:9121}
-while [ $# -gt 0 ]; do
-  value=$2
-  case "$1" in *=*) value=\${1#*=} ;; esac
-  flag=\${1%%=*}
-  case "\${flag#-}" in
-    redis.addr | -redis.addr) address=$value ;;
-    redis.user | -redis.user) REDIS_USER=$value ;;
-    redis.password | -redis.password) REDIS_PASSWORD=$value ;;
-    web.listen-address | -web.listen-address) listen=$value ;;
-  esac
-  shift
-done
-case "$address" in
-  rediss://*) echo "${exporterLacksTls}" >&2; exit 1 ;;
-esac
-server=\${address#*://}
-case "$server" in
-  *:*@*) login=\${server%@*}; REDIS_USER=\${login%%:*} REDIS_PASSWORD=\${login#*:} ;;
-esac
-server=\${server##*@}
-server=\${server%%/*}
-case "$server" in *:*) REDIS_PORT=\${server##*:} ;; *) REDIS_PORT=6379 ;; esac
-REDIS_HOST=\${server%:*}
-REDIS_USERNAME=$REDIS_USER
-PORT=\${listen##*:}
-export REDIS_HOST REDIS_PORT REDIS_USERNAME REDIS_PASSWORD PORT
-exec node ${program} exporter
-`;

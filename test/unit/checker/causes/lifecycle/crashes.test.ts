@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { worldAt } from '../../../../../src/checker/run-index.ts';
+import { unresolvedHostText } from '../../../../../src/expectations/never-starts.ts';
 import type { Anchor } from '../../../../../src/model/event/places.ts';
 import type { BlockedStart, ContainerExit } from '../../../../../src/model/verdict/diagnosis.ts';
 import { podState } from '../../script-cluster.ts';
@@ -43,6 +44,12 @@ const explainedAfter = (how: 'failed' | 'stopped', ...exits: readonly ContainerE
 
 const misspelt = [">>> 'apendonly yes'", 'Bad directive or wrong number of arguments'];
 const unresolved = [">>> 'sentinel monitor main kv 6379 2'", "Can't resolve instance hostname."];
+
+test('a Sentinel before 6.2 is not told to set resolve-hostnames, which it refuses', () => {
+  const { fix } = explainedAfter('failed', sentinel(`${unresolvedHostText} kv`));
+  expect(fix?.summary).toContain('Correct the host name');
+  expect(JSON.stringify(fix)).not.toContain('resolve-hostnames');
+});
 
 test.each([
   [misspelt, 'apendonly', 4],
