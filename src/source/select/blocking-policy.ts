@@ -3,11 +3,12 @@
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { podSpecOf } from '../../kube/resolved/objects.ts';
 import { portNumber } from '../../kube/service-ports.ts';
+import { cachedByObject } from '../../model/collections.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { expressionsOf, matchesSelector, satisfies } from '../../model/kube/label-selector.ts';
 import { groupOf, podLabelsOf } from './object-facts.ts';
-import { maySelect } from './pod-selectors.ts';
+import { indexBySelector } from './pod-selectors.ts';
 
 interface Connection {
   readonly from: KubeObject;
@@ -30,12 +31,11 @@ export function blockingLookups(index: SourceIndex, workload: KubeObject): KubeO
   if (podSpecOf(workload).hostNetwork === true) return undefined;
   const mayBeDns = ({ ipBlock, namespaceSelector }: JsonMap) =>
     Boolean(ipBlock || namespaceSelector);
-  return isolating(
-    index,
-    workload,
-    'Egress',
+  const { policy, rules } = isolationsIn(index)(workload).Egress;
+  const isAllowed = rules.some(
     ({ to, ports }) => allows(to, mayBeDns) && allows(ports, ({ protocol }) => protocol === 'UDP'),
   );
+  return isAllowed ? undefined : policy;
 }
 
 /** Like `blockingPolicy`, but checks only ingress or only egress. */
@@ -46,38 +46,56 @@ export function blockingAt(
 ): KubeObject | undefined {
   const { from, to } = connection;
   if ([from, to].some((one) => podSpecOf(one).hostNetwork === true)) return undefined;
-  const side = direction === 'Ingress' ? 'from' : 'to';
-  const [own, other] = [connection[side === 'from' ? 'to' : 'from'], connection[side]];
-  const isOther = ({ ipBlock, namespaceSelector, podSelector }: JsonMap) =>
+  const [own, other] = direction === 'Ingress' ? [to, from] : [from, to];
+  const isOther = ({ ipBlock, namespaceSelector }: JsonMap) =>
     Boolean(ipBlock || namespaceSelector || index.areNear(own, other)) &&
     maySelectNamespace(namespaceSelector, other) &&
-    hasLabels(namespaceSelector, connection) &&
-    maySelect(podSelector ?? {}, other);
-  return isolating(
-    index,
-    own,
-    direction,
-    (rule) => allows(rule[side], isOther) && allows(rule.ports, (one) => hasPort(one, connection)),
+    hasLabels(namespaceSelector, connection);
+  const { policy, peersFor } = isolationsIn(index)(own)[direction];
+  const isAllowed = peersFor(other).some(
+    ({ peer, ports }) =>
+      (peer === null || isOther(peer)) && allows(ports, (one) => hasPort(one, connection)),
   );
+  return isAllowed ? undefined : policy;
 }
 
-function isolating(
-  index: SourceIndex,
-  own: KubeObject,
-  direction: 'Ingress' | 'Egress',
-  isAllowing: (rule: JsonMap) => boolean,
-): KubeObject | undefined {
-  const selectorOf = ({ spec }: KubeObject) => asMap(spec).podSelector ?? {};
-  const policies = index
-    .ofKind(own, 'NetworkPolicy')
-    .filter((one) => groupOf(one) === 'networking.k8s.io' && directionsOf(one).includes(direction))
-    .filter((one) => maySelect(selectorOf(one), own));
-  const isAllowed = policies
-    .flatMap(({ spec }) => asList(asMap(spec)[direction.toLowerCase()]).map(asMap))
-    .some(isAllowing);
-  return isAllowed
-    ? undefined
-    : policies.find((one) => matchesSelector(selectorOf(one), podLabelsOf(own)));
+/** What the policies say about each workload. All clients of a server ask about the same policies. */
+const isolationsIn = cachedByObject((index: SourceIndex) => {
+  const policiesFor = indexBySelector(
+    index.objects.filter(
+      (one) => one.kind === 'NetworkPolicy' && groupOf(one) === 'networking.k8s.io',
+    ),
+    podSelectorOf,
+  );
+  return cachedByObject((own: KubeObject) => {
+    const policies = policiesFor(own).filter((one) => index.areNear(own, one));
+    return {
+      Ingress: isolation(policies, own, 'Ingress'),
+      Egress: isolation(policies, own, 'Egress'),
+    };
+  });
+});
+
+/** The first policy that isolates a workload, and the rules of all that may select the workload. */
+function isolation(all: readonly KubeObject[], own: KubeObject, direction: 'Ingress' | 'Egress') {
+  const policies = all.filter((one) => directionsOf(one).includes(direction));
+  const rules = policies.flatMap(({ spec }) =>
+    asList(asMap(spec)[direction.toLowerCase()]).map(asMap),
+  );
+  const peers = rules.flatMap((rule) => {
+    const listed = asList(rule[direction === 'Ingress' ? 'from' : 'to']).map(asMap);
+    // A rule without peers allows all, which null stands for.
+    return (listed.length > 0 ? listed : [null]).map((peer) => ({ peer, ports: rule.ports }));
+  });
+  return {
+    policy: policies.find((one) => matchesSelector(podSelectorOf(one), podLabelsOf(own))),
+    rules,
+    peersFor: indexBySelector(peers, ({ peer }) => peer?.podSelector),
+  };
+}
+
+function podSelectorOf({ spec }: KubeObject): unknown {
+  return asMap(spec).podSelector ?? {};
 }
 
 function directionsOf({ spec }: KubeObject): readonly unknown[] {

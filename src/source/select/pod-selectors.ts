@@ -67,15 +67,48 @@ const byLabel = new WeakMap<SourceIndex, Map<string, Map<string, KubeObject[]>>>
 function candidatesFor(index: SourceIndex, wanted: readonly Requirement[]): readonly KubeObject[] {
   const keys = byLabel.get(index) ?? new Map<string, Map<string, KubeObject[]>>();
   byLabel.set(index, keys);
-  return wanted.reduce((fewest, { key, operator, values = [] }) => {
-    const isAdded = key === podNameLabel || key.endsWith('job-name') || builtInLabel.test(key);
-    if (isAdded || operator !== 'In' || values.length !== 1) return fewest;
+  return wanted.filter(isTemplateLabel).reduce((fewest, { key, values = [] }) => {
     const groups =
       keys.get(key) ?? Map.groupBy(index.workloads, (one) => String(podLabelsOf(one)[key]));
     keys.set(key, groups);
     const found = groups.get(String(values[0])) ?? [];
     return found.length < fewest.length ? found : fewest;
   }, index.workloads);
+}
+
+/** Whether only a pod template with one certain label meets the requirement. */
+function isTemplateLabel({ key, operator, values = [] }: Requirement): boolean {
+  const isAdded = key === podNameLabel || key.endsWith('job-name') || builtInLabel.test(key);
+  return !isAdded && operator === 'In' && values.length === 1;
+}
+
+/**
+ * Indexes each item by the rarest label of its selector, so that no workload has to try all items.
+ * @returns a look-up of the items that may select a workload's pods, in their given order
+ */
+export function indexBySelector<T>(
+  items: readonly T[],
+  selectorOf: (item: T) => unknown,
+): (workload: KubeObject) => T[] {
+  const entries = items.map((item, position) => {
+    const wanted = requirementsOf(selectorOf(item)).filter(isTemplateLabel);
+    return { item, position, labels: wanted.map(({ key, values }) => `${key}=${values}`) };
+  });
+  const uses = Map.groupBy(
+    entries.flatMap(({ labels }) => labels),
+    String,
+  );
+  const count = (label: string) => uses.get(label)?.length ?? 0;
+  const groups = Map.groupBy(
+    entries,
+    ({ labels }) => labels.sort((a, b) => count(a) - count(b))[0],
+  );
+  return (workload) =>
+    [undefined, ...Object.entries(podLabelsOf(workload)).map(([key, value]) => `${key}=${value}`)]
+      .flatMap((label) => groups.get(label) ?? [])
+      .sort((a, b) => a.position - b.position)
+      .map(({ item }) => item)
+      .filter((item) => maySelect(selectorOf(item), workload));
 }
 
 /** Whether a selector may select a workload's pods, with the labels that controllers add. */

@@ -1,9 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
+import { indexOf } from '../../../../src/kube/resolved/objects.ts';
 import { comparisonContext, lintObjects } from '../../../../src/lint/findings.ts';
 import { failsOn } from '../../../../src/lint/gate.ts';
 import { planTries } from '../../../../src/run/routes/plan-tries.ts';
 import { routingOfSetup } from '../../../../src/source/routes/routing.ts';
+import { blockingPolicy } from '../../../../src/source/select/blocking-policy.ts';
 import { selectRedis } from '../../../../src/source/select/select-redis.ts';
 import { object, service, workload } from '../../cli/searched-repository.ts';
 
@@ -43,6 +45,37 @@ test.each([
   const [{ routes }] = planTries(routingOfSetup(source), { ...own, ...source });
   expect(routes[0].unreadPolicies).toEqual(name && [name]);
   expect(routes[0].tries).toMatchObject([{ service: 'kv', port: 6379 }]);
+});
+
+describe('among many policies', () => {
+  const policy = (name: string, spec: string) =>
+    object('NetworkPolicy', name, `spec: {${spec}}`, 'networking.k8s.io/v1');
+  const others = ['a', 'b', 'c'].map((name) => standard(name, name));
+  const blocker = (...policies: string[]) => {
+    const all = parseManifests([workload('kv'), web, ...policies].join(''), 'all.yaml');
+    return blockingPolicy(indexOf(all), { to: all[0], from: all[1], port: 6379 })?.metadata.name;
+  };
+
+  // biome-ignore format: one case in each line
+  test.each([
+    ['matchLabels: {app: web}', undefined],
+    ['matchExpressions: [{key: app, operator: In, values: [mail, web]}]', undefined],
+    ['matchExpressions: [{key: app, operator: NotIn, values: [mail]}]', undefined],
+    ['matchLabels: {statefulset.kubernetes.io/pod-name: web-0}', undefined],
+    ['matchLabels: {app: web, tier: front}', 'a'],
+    ['matchLabels: {app: mail}', 'a'],
+  ])('finds out whether a peer with %s allows the client', (selector, name) => {
+    const own = policy('own', `podSelector: {matchLabels: {app: kv}}, ingress: [{from: [{podSelector: {${selector}}}]}]`);
+    expect(blocker(...others, own)).toBe(name);
+  });
+
+  test('names the first policy that isolates an end', () => {
+    const closed = (name: string, app: string) =>
+      policy(name, `podSelector: {matchLabels: {app: ${app}}}, policyTypes: [Ingress, Egress]`);
+    expect(blocker(closed('other', 'mail'), closed('first', 'kv'), ...others)).toBe('first');
+    expect(blocker(closed('other', 'mail'), closed('own', 'web'))).toBe('own');
+    expect(blocker(closed('other', 'mail'))).toBeUndefined();
+  });
 });
 
 describe('client-blocked', () => {
