@@ -229,7 +229,10 @@ export async function completePlan(
     if (!(error instanceof UsageError || error instanceof InfrastructureError)) throw error;
     const open = { ...draft, problem: error.message, lacksInput: true };
     if (error instanceof InfrastructureError) return { ...open, status: 'unchecked' };
-    const needsOtherSource = error.kind === 'no-server-pods' || error.kind === 'several-namespaces';
+    const needsOtherSource =
+      error.kind === 'no-server-pods' ||
+      error.kind === 'several-namespaces' ||
+      error.kind === 'over-limit';
     return { ...open, status: 'refused', needsOtherSource };
   }
 }

@@ -1,11 +1,12 @@
 import { join, resolve } from 'node:path';
 import { chartView } from '../../kube/helm/chart-view.ts';
-import { InfrastructureError } from '../../model/errors.ts';
+import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { privateFolder } from '../../platform/private-folder.ts';
 import { runProcess } from '../../platform/process.ts';
 import { version } from '../../provider/embedded/agent/kube-api/discovery.ts';
+import { requireWithinLimits } from '../../source/render/kustomize-limits.ts';
 import { outsideReference } from '../../source/render/outside-references.ts';
 import type { FoundSetup } from './found.ts';
 import { parseWithoutDefinitions, unlessInvalid } from './repository.ts';
@@ -34,9 +35,10 @@ export class Renderer {
   async kustomization(folder: string): Promise<KubeObject[] | null> {
     if ((await outsideReference(this.#root, { manifests: folder })) !== null) return null;
     const path = resolve(this.#root, folder);
+    const check = () => requireWithinLimits(this.#root, path);
     return (await findOnPath('kustomize', this.#env)) === null
-      ? this.#render('kubectl', ['kustomize', path])
-      : this.#render('kustomize', ['build', path]);
+      ? this.#render('kubectl', ['kustomize', path], check)
+      : this.#render('kustomize', ['build', path], check);
   }
 
   /** For a chart without a link that leads outside the repository. */
@@ -56,18 +58,24 @@ export class Renderer {
     ]);
   }
 
-  async #render(name: string, args: readonly string[]): Promise<KubeObject[] | null> {
+  /** @param check throws a UsageError if the program must not start */
+  async #render(
+    name: string,
+    args: readonly string[],
+    check?: () => Promise<void>,
+  ): Promise<KubeObject[] | null> {
     const count = this.#renders.get(name) ?? 0;
     this.#renders.set(name, count + 1);
     const program = count < maxRenders ? await findOnPath(name, this.#env) : null;
     if (program === null) return null;
     try {
+      await check?.();
       const options = { timeoutMs, signal: this.#signal, env: this.#env };
       const { exitCode, stdout } = await runProcess(program, args, options);
       if (exitCode !== 0) return null;
       return unlessInvalid(() => parseWithoutDefinitions(stdout.toString('utf8'), name));
     } catch (error) {
-      if (error instanceof InfrastructureError) return null;
+      if (error instanceof InfrastructureError || error instanceof UsageError) return null;
       throw error;
     }
   }

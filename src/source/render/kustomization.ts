@@ -10,6 +10,7 @@ import { type ProcessResult, runProcess } from '../../platform/process.ts';
 import { Repository } from '../gitops/repository.ts';
 import { copyKustomization } from './kustomize-copy.ts';
 import { kustomizeGuards } from './kustomize-guards.ts';
+import { requireWithinLimits } from './kustomize-limits.ts';
 import { rememberOrigins } from './kustomize-origin.ts';
 import { findKustomize, type ProgramSearch } from './kustomize-program.ts';
 import { chartUsers, referencesOf } from './kustomize-tree.ts';
@@ -31,8 +32,8 @@ type Build = (folder: string, roots: readonly string[]) => Promise<ProcessResult
  * The positions of its objects refer to the built text, which the program shows. Their places
  * refer to the user's files.
  * @param isPartial only some objects will be used, so a Secret that cannot be generated may be left encrypted
- * @throws UsageError (exit 64) with the program's message and the file and line that it names;
- * InfrastructureError when there is no program, when it does not end, or when a remote base cannot
+ * @throws UsageError (exit 64) for a file beyond our limits, or with the program's message and the
+ * file and line that it names; InfrastructureError when there is no program, when it does not end, or when a remote base cannot
  * be reached
  */
 export async function buildKustomization(
@@ -40,12 +41,13 @@ export async function buildKustomization(
   search: ProgramSearch,
   isPartial = false,
 ): Promise<KubeObject[]> {
+  const root = await realRoot(folder);
+  await requireWithinLimits(root, folder);
   const program = await findKustomize(search);
   const path = folder.startsWith('-') ? `./${folder}` : folder;
   const build: Build = (at, roots) => runBuild(program.path, [...program.args, at], roots, search);
   // A base outside the repository keeps the charts below its own folder.
   const users = await chartUsers(folder);
-  const root = await realRoot(folder);
   const roots = [root, ...users];
   const replacements: Replacements = isPartial ? await replacedGenerators(root, folder) : new Map();
   const inPlace =

@@ -18,7 +18,7 @@ export interface KustomizeReference {
 }
 
 const pluginFields = ['generators', 'transformers', 'validators'];
-const pathFields = ['resources', 'bases', 'components', ...pluginFields];
+export const pathFields = ['resources', 'bases', 'components', ...pluginFields];
 
 /**
  * The bases, components and charts of a kustomization, at any depth. A reference is read only after
