@@ -13,6 +13,7 @@ import type { Candidate, SearchResult } from './search/candidates.ts';
 
 const defaultsNote =
   "this tests the chart's default values; give production's with --values FILE, or in the plan's setup.values";
+const maxNamedInstallers = 10;
 const choosingFields = ['selector', 'releaseName', 'helmfileEnvironment'] as const;
 
 /** A set-up to write a plan for. */
@@ -128,6 +129,18 @@ function notesOn(
     ...(unused.length > 0 ? [`values files that the plan does not use: ${unused.join(', ')}`] : []),
     ...warnings,
   ];
+}
+
+/** Where a chart's defaults are tested, the choice also names the files that may have its real values. */
+export function withInstallers(choice: Choice, search: SearchResult): Choice {
+  const { source, notes } = choice;
+  const files = usesDefaults(source) ? search.installersOf(source.chart ?? '') : [];
+  if (files.length === 0) return choice;
+  const more = files.length - maxNamedInstallers;
+  const list =
+    files.slice(0, maxNamedInstallers).join(', ') + (more > 0 ? ` and ${more} more` : '');
+  const note = `these files may give the chart its real values, and the plan does not use them: ${list}`;
+  return { ...choice, notes: [...notes, note] };
 }
 
 /** One choice for each rendered set-up; null if any set-up has no selector. */

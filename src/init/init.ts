@@ -16,6 +16,7 @@ import {
   obstacleOf,
   splitChoice,
   unreplicatedLine,
+  withInstallers,
 } from './choice.ts';
 import { isSnapshot, requireNoSnapshot, withCheckedPaths } from './given-paths.ts';
 import { type InitResult, type LeftOut, skippedLines } from './init-text.ts';
@@ -239,7 +240,7 @@ async function planRepository(
       const unreplicated = isOffered ? unreplicatedLine(choice, plan) : null;
       if (unreplicated !== null) unplanned.push(unreplicated);
       else if (plan.needsOtherSource) skipped.push(`${flagsOf(choice.source)}: ${plan.problem}`);
-      else if (parts === null) planned.push({ choice, plan });
+      else if (parts === null) planned.push({ choice: withInstallers(choice, search), plan });
       else await planEach(parts);
     }
   };

@@ -3,6 +3,7 @@ import { imagesOf } from '../../kube/pod-template.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
 import { outsideReference } from '../../source/render/outside-references.ts';
 import { findChartArchives } from './chart-archives.ts';
+import { chartInstallers } from './chart-installers.ts';
 import { Charts } from './charts.ts';
 import { type FoundSetup, otherProduct, type Refused, withAdvice } from './found.ts';
 import { joinServers } from './join-servers.ts';
@@ -61,6 +62,8 @@ export interface SearchResult {
   readonly invalid: readonly InvalidFile[];
   /** Dragonfly, KeyDB, forms that are not read, and sources that refer to files outside the repository. */
   readonly unsupported: readonly Refused[];
+  /** The files that may give a chart its real values, the likeliest first. */
+  installersOf(chart: string): readonly string[];
 }
 
 /**
@@ -137,6 +140,7 @@ export async function findCandidates(
     operators: findOperators(repository, releases.all, kustomizations, charts),
     invalid: invalidFiles(repository, candidates),
     unsupported: [...explained, ...rest.filter(isReal)],
+    installersOf: (chart) => chartInstallers(repository, charts, chart),
   };
 }
 
@@ -211,8 +215,11 @@ function named(
 function invalidFiles(repository: Repository, candidates: readonly Candidate[]): InvalidFile[] {
   const used = candidates.flatMap(({ inputs }) => inputs);
   const folders = new Set(used.map((path) => (repository.has(path) ? posix.dirname(path) : path)));
-  return [...repository.errors]
-    .filter(([file]) => redisWord.test(repository.text(file)) || folders.has(posix.dirname(file)))
+  const manifests = [...repository.errors].filter(
+    ([file]) => redisWord.test(repository.text(file)) || folders.has(posix.dirname(file)),
+  );
+  // An overlay or a values file may deploy Redis without a word about Redis.
+  return [...new Map([...manifests, ...repository.settingsErrors])]
     .filter(([file]) => stageOf(repository, file) !== 'test-data')
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([file, message]) => ({ file, message }));

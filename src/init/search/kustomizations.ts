@@ -245,8 +245,13 @@ function kustomizationOf(repository: Repository, folder: string, content: JsonMa
       (key) => /^(path|files|envs?)$/iu.test(key) && /[^a-z]/.test(key),
     );
   const isPlainTransformer = (name: unknown) => {
-    const { apiVersion, kind } = repository.map(local(String(name)) ?? '');
-    return apiVersion === 'builtin' && plainTransformer.test(String(kind));
+    const documents = repository.documents(local(String(name)) ?? '');
+    return (
+      documents.length > 0 &&
+      documents.every(
+        ({ apiVersion, kind }) => apiVersion === 'builtin' && plainTransformer.test(String(kind)),
+      )
+    );
   };
   const isPlain = (field: string) =>
     plainFields.has(field) ||

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { canonicalJson } from '../../model/json-value.ts';
+import { asMap, canonicalJson } from '../../model/json-value.ts';
 import { selectRedis } from '../../source/select/select-redis.ts';
 import { serversOf } from '../../source/server/server.ts';
 import { type FoundSetup, hasOnlySentinels } from './found.ts';
@@ -88,16 +88,24 @@ export function withCopies(
   return listed;
 }
 
-/** Without namespaces, annotations, and the labels that an overlay puts on everything. */
+/**
+ * Without namespaces, objects' annotations, and the labels and annotations that an overlay puts on
+ * everything.
+ */
 function fingerprintOf({ objects, settings, fingerprint }: FoundSetup): string | undefined {
   if (objects === undefined) return fingerprint;
   const kept = selectRedis(objects, { selector: settings?.selector ?? null }).kept.filter(
     ({ kind }) => !['Namespace', 'CustomResourceDefinition'].includes(kind),
   );
   const isCommon = (key: string, value: unknown) =>
-    kept.every(({ metadata }) => metadata.labels?.[key] === value);
-  const replacer = (key: string, value: unknown) =>
-    typeof value === 'string' && (key === 'namespace' || isCommon(key, value)) ? undefined : value;
+    kept.every(
+      ({ metadata }) => metadata.labels?.[key] === value || metadata.annotations?.[key] === value,
+    );
+  const isIgnored = (key: string, value: unknown) =>
+    key === 'annotations'
+      ? Object.entries(asMap(value)).every((entry) => isCommon(...entry))
+      : typeof value === 'string' && (key === 'namespace' || isCommon(key, value));
+  const replacer = (key: string, value: unknown) => (isIgnored(key, value) ? undefined : value);
   const texts = kept
     .map((object) => JSON.stringify({ ...object, metadata: object.metadata.name }, replacer))
     .map((text) => canonicalJson(JSON.parse(text)));

@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { parse } from 'yaml';
 import { parseManifests, throwParseError } from '../../kube/manifest-text.ts';
 import { imagesOf } from '../../kube/pod-template.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { parseYaml } from '../../model/yaml/document.ts';
 import { encodingOf } from '../../platform/input-text.ts';
+import { kustomizationNames } from '../../source/render/kustomize-words.ts';
 
 const manifestStart = /^(apiVersion *:| {0,4}\{? *"apiVersion" *:)/m;
 /** An action of a Go template where YAML expects a key or a value. */
@@ -25,10 +26,12 @@ export class Repository {
   readonly files: readonly string[];
   /** Why a file that looks like a manifest is none: `FILE:LINE:COLUMN: …`. */
   readonly errors = new Map<string, string>();
+  /** Why a kustomization, a chart's file or possible values cannot be parsed, in the same form. */
+  readonly settingsErrors = new Map<string, string>();
   readonly #listed: ReadonlySet<string>;
   readonly #below = new Map<string, string[]>();
   readonly #texts: Map<string, string>;
-  readonly #maps = new Map<string, JsonMap>();
+  readonly #documents = new Map<string, readonly JsonMap[]>();
   readonly #objects = new Map<string, readonly KubeObject[] | null>();
 
   /** @param texts those of the listed files that are not on disk */
@@ -63,21 +66,29 @@ export class Repository {
     return text;
   }
 
-  /** Empty after a syntax error, which Helm and kustomize report themselves. */
+  /** The first document, which is all that Helm and kustomize read of their own files. */
   map(file: string): JsonMap {
-    const map = this.#maps.get(file) ?? this.#parseMap(file);
-    this.#maps.set(file, map);
-    return map;
+    return this.documents(file)[0] ?? {};
   }
 
-  #parseMap(file: string): JsonMap {
-    try {
-      const value = parse(this.text(file), { logLevel: 'error', uniqueKeys: false, merge: true });
-      JSON.stringify(value); // This throws for an anchor that contains itself.
-      return asMap(value);
-    } catch {
-      return {};
-    }
+  /** None for a file that cannot be parsed, which `settingsErrors` then has. */
+  documents(file: string): readonly JsonMap[] {
+    const documents = this.#documents.get(file) ?? this.#parseDocuments(file);
+    this.#documents.set(file, documents);
+    return documents;
+  }
+
+  #parseDocuments(file: string): readonly JsonMap[] {
+    const text = this.text(file);
+    const isSettings = valuesFile.test(file) || kustomizationNames.includes(posix.basename(file));
+    const documents = unlessInvalid(
+      () => parseYaml(text, file, 'kubernetes'),
+      ({ message }) => {
+        // The search also tries other programs' templates as values.
+        if (isSettings || !templateAction.test(text)) this.settingsErrors.set(file, message);
+      },
+    );
+    return (documents ?? []).map(({ value }) => asMap(value));
   }
 
   /** Null for a file that is not a valid manifest. */

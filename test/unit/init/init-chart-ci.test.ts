@@ -46,9 +46,9 @@ describe("the values files in a chart's ci folder", () => {
 
   test("are offered for an application's chart only if they change its Redis", async () => {
     const { sources } = await search({
-      'shop/Chart.yaml': chart('shop', 'dependencies: [{name: redis, condition: redis.on}]'),
-      'shop/values.yaml': 'redis: {on: true}\nhost: a',
-      'shop/ci/external-values.yaml': 'redis: {on: false}',
+      'shop/Chart.yaml': chart('shop', 'dependencies: [{name: redis, condition: redis.up}]'),
+      'shop/values.yaml': 'redis: {up: true}\nhost: a',
+      'shop/ci/external-values.yaml': 'redis: {up: false}',
       'shop/ci/ha-values.yaml': 'redis: {size: 3}',
       'shop/ci/ingress-values.yaml': 'host: b',
     });

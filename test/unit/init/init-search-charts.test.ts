@@ -15,12 +15,12 @@ const redis = workload('store');
 
 describe('the value that switches Redis on', () => {
   test.each([
-    ['{name: redis, condition: "a.on,b.on"}', 'b: {on: false}', ['b.on=true']],
-    ['{name: redis, condition: a.on}', '', []],
+    ['{name: redis, condition: "a.up,b.up"}', 'b: {up: false}', ['b.up=true']],
+    ['{name: redis, condition: a.up}', '', []],
     ['{name: redis, tags: [cache, all]}', 'tags: {cache: false}', ['tags.cache=true']],
     ['{name: redis, tags: [cache, all]}', 'tags: {cache: false, all: true}', []],
-    ['{name: redis, tags: [all], condition: a.on}', 'tags: {all: false}\na: {on: true}', []],
-    ['{name: redis, tags: [all], condition: a.on}', 'tags: {all: false}', ['a.on=true']],
+    ['{name: redis, tags: [all], condition: a.up}', 'tags: {all: false}\na: {up: true}', []],
+    ['{name: redis, tags: [all], condition: a.up}', 'tags: {all: false}', ['a.up=true']],
     ['{name: redis, condition: a}, {name: valkey, condition: b}', 'a: false\nb: true', []],
   ])('of the dependency %s with %j', async (entry, values, set) => {
     const files = {
@@ -31,16 +31,16 @@ describe('the value that switches Redis on', () => {
   });
 
   test.each([
-    ['{{- if .Values.a.on -}}', ['a.on=true']],
-    ['{{ if .Values.a.on }}{{ end }}', []],
-    ['{{ if and .Values.a.on (not $.Values.b) }}', ['a.on=true', 'b=false']],
-    ['{{ if or .Values.a.on .Values.b }}', []],
+    ['{{- if .Values.a.up -}}', ['a.up=true']],
+    ['{{ if .Values.a.up }}{{ end }}', []],
+    ['{{ if and .Values.a.up (not $.Values.b) }}', ['a.up=true', 'b=false']],
+    ['{{ if or .Values.a.up .Values.b }}', []],
     ['{{ if .Values.b }}{{ range .Values.c }}{{ end }}{{ else }}', ['b=false']],
     ['{{ if eq .Values.mode "internal" }}', ['mode=internal']],
-    ['{{ if (index .Values "a" "on") }}', ['a.on=true']],
+    ['{{ if (index .Values "a" "up") }}', ['a.up=true']],
     ['{{ if include "shop.wanted" . }}', []],
   ])('in a template after %s', async (condition, set) => {
-    const files = shop('a: {on: false}\nb: true\nmode: external', `${condition}\n${redis}`);
+    const files = shop('a: {up: false}\nb: true\nmode: external', `${condition}\n${redis}`);
     expect((await search(files)).sources).toEqual(expected(set));
   });
 

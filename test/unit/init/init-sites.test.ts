@@ -13,8 +13,8 @@ import { chart, repository } from './init-repository.ts';
 
 const redis = workload('store') + service('store');
 const shop = {
-  'shop/Chart.yaml': chart('shop', 'dependencies: [{name: redis, alias: db, condition: db.on}]'),
-  'shop/values.yaml': 'db: {on: true}',
+  'shop/Chart.yaml': chart('shop', 'dependencies: [{name: redis, alias: db, condition: db.up}]'),
+  'shop/values.yaml': 'db: {up: true}',
 };
 
 describe('a values file for each site', () => {
@@ -24,7 +24,7 @@ describe('a values file for each site', () => {
     'shop/values-euprod.yaml': 'db: {size: 2}\nhost: eu',
     'shop/values-usprod.yaml': 'db: {size: 2}\nhost: us',
     'shop/envs/lab/values.yaml': 'db: {size: 2}\nglobal: {class: fast}',
-    'shop/values-cloud.yaml': 'db: {on: false}',
+    'shop/values-cloud.yaml': 'db: {up: false}',
     'shop/values-example.yaml': 'db: {size: 3}',
   };
 
