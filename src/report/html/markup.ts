@@ -1,3 +1,5 @@
+import { escapeControls } from '../../model/text/printable.ts';
+
 /**
  * Text that is already markup. Only `html` and `trusted` create it, so nothing that a server said
  * gets in unescaped.
@@ -39,5 +41,8 @@ const entities: Readonly<Record<string, string>> = {
 };
 
 function escaped(text: string): string {
-  return text.replaceAll(/[&<>"']/g, (sign) => entities[sign] ?? sign);
+  return escapeControls(text.replaceAll('\r\n', '\n')).replaceAll(
+    /[&<>"']/g,
+    (sign) => entities[sign] ?? sign,
+  );
 }

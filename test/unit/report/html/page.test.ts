@@ -189,6 +189,10 @@ describe('report.html', () => {
     );
   });
 
+  test('control and bidi characters are shown as escapes, and line breaks stay', () => {
+    expect(html`${'a\u202eb\u001b[2J\r\n\tc'}`.markup).toBe('a\\u202eb\\u001b[2J\n\tc');
+  });
+
   test('draws the fault: bands, each server with its address, the three outcomes', () => {
     const page = pageOf();
     const [, svg = ''] = page.split('<svg');
