@@ -22,8 +22,8 @@ const secretForms = [
   /\bhttps?:\/\/[\w.~%-]+@/,
   /\brename-command\s+\S+\s+\\?["']?\w/i,
   /[:=\s]["']?(?=[\w+-]*[a-z])(?=[\w+-]*[A-Z])(?=(?:[A-Za-z_+-]*\d){2})[\w+-]{20,}=*(?![^\s"',;#])/,
-  /\bhttps?:\/\/\S+\/(?=\w*[a-z])(?=\w*[A-Z])[A-Za-z\d]{20}/,
-  /[:=]\s*["']?(?=\S*\d)[A-Za-z\d+/]{80,}=*["']?\s*$/,
+  /\bhttps?:\/\/\S{1,500}\/(?=\w*[a-z])(?=\w*[A-Z])[A-Za-z\d]{20}/,
+  /[:=]\s*["']?(?=[A-Za-z+/]*\d)[A-Za-z\d+/]{80,}=*["']?\s*$/,
 ];
 
 export function hasSecretForm(line: string): boolean {

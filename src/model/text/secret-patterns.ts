@@ -64,7 +64,7 @@ const patterns: readonly RegExp[] = [
     'g',
   ),
   // RFC 3986 user information
-  /(\b[a-z][a-z0-9+.-]*:\/\/[^\s:/@"']*:)([^\s@/"'$]+)(?=@)/gi,
+  /(\b[a-z][a-z0-9+.-]{0,30}:\/\/[^\s:/@"']*:)([^\s@/"'$]+)(?=@)/gi,
   // ACL rules: `user NAME … >VALUE`, and the digest of one
   // Its later passwords go first, while the first still shows. A redirection has a path or a variable.
   /((?<=\b(?:user|SETUSER)\b[^\n]{0,500}?[ \t"'][<>][^\s"',]+["']?)[ \t]+["']?)(>(?![>&/$])[^\s"',]+)/g,

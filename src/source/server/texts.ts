@@ -15,7 +15,7 @@ export function withoutComments(text: string): string {
 }
 
 /** Only the configuration of a Sentinel has such lines (sentinel.conf). */
-export const isSentinelConfig = /^\s*sentinel\s+(monitor|announce|resolve|down-after)/m;
+export const isSentinelConfig = /^[ \t]*sentinel\s+(monitor|announce|resolve|down-after)/m;
 
 const shellSyntax =
   /(?<![-+.])\b(then|exec|esac|do)\b(?![-.])|^[ \t]*(redis|valkey)-(server|sentinel)\b/m;

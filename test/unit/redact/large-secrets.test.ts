@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
+import { redactByPattern } from '../../../src/model/text/secret-patterns.ts';
+import { hasSecretForm } from '../../../src/redact/random-tokens.ts';
 import { redactor } from '../../../src/redact/redact.ts';
 import { secretsOf } from '../../../src/redact/secrets.ts';
 
@@ -15,4 +17,11 @@ test.each(['', '\n'])('a Secret of 100 KB, with lines joined by %j, is hidden', 
   };
   const redact = redactor(secretsOf([secret], []));
   expect(redact(`read ${file} and ${btoa(file)}`)).toBe('read ****** and ******');
+});
+
+// With a quadratic pattern, each of these would take minutes and end at the test's timeout.
+test.each(['ab-', 'a=', 'http://', '\\"'])('a line of 300 kB of %j is read', (part) => {
+  const text = `${part.repeat(300_000 / part.length)}!`;
+  expect(redactByPattern(`${text} redis://:pw@kv`)).toBe(`${text} redis://:******@kv`);
+  expect(hasSecretForm(text)).toBe(false);
 });
