@@ -30,6 +30,9 @@ const minValueLength = 8;
 const maxPatternLength = 1000;
 /** What `set -x` prints. A quoted argument can span lines. */
 const tracedCommand = /^(\++ (?:\w+=|\S+ ))(?:\\.|'[^']*'|.)+/gm;
+/** A workflow command, which GitHub's runner shows as an annotation. */
+const forkWarning =
+  "::warning title=redis-k8s-chaos::starting a program of the repository on pull_request_target; if the checkout is a fork's, that fork can reach this job's secrets and token; use pull_request\n";
 
 /** The caller checks the consent and chooses the variables. @throws the signal's reason */
 export async function runRepositoryProgram(
@@ -37,6 +40,7 @@ export async function runRepositoryProgram(
   args: readonly string[],
   { redact = redactByPattern, showsStdout, ...options }: ProgramOptions,
 ): Promise<ProgramResult> {
+  if (process.env.GITHUB_EVENT_NAME === 'pull_request_target') process.stderr.write(forkWarning);
   let stderr = '';
   const onStderr = (text: string): void => {
     stderr += text;
