@@ -6,9 +6,10 @@ import { secretsOf } from '../redact/secrets.ts';
 import type { Source } from '../source/source.ts';
 import { type LintContext, lintObjects } from './findings.ts';
 import type { LintFinding, LintResult } from './result.ts';
+import { withoutSecrets } from './without-secrets.ts';
 
 /**
- * As `lintObjects`, with each snippet written from its edits.
+ * As `lintObjects`, with each snippet written from its edits, and without the words of Secrets.
  * @param files those of a chart or a kustomization, in which the writers place each shown finding
  */
 export async function lintWithFixes(
@@ -22,7 +23,8 @@ export async function lintWithFixes(
     ...context,
     onFinding: (one, task) => tasks.set(one, task),
   });
-  if (tasks.size === 0) return result;
+  const all = [...objects, ...leftOut, ...(context.previous ?? [])];
+  if (tasks.size === 0) return withoutSecrets(result, all);
   const redact = redactor(secretsOf([...objects, ...leftOut], chart?.release.passwords ?? []));
   const due = result.findings.filter(isShown).flatMap((one) => tasks.get(one) ?? []);
   const written =
@@ -40,6 +42,6 @@ export async function lintWithFixes(
     const place = built.has(object) ? finding.fix.place : { ...fix.place, object };
     return { ...finding, fix: { ...fix, place } };
   };
-  const { findings, suppressed } = result;
-  return { ...result, findings: findings.map(withFix), suppressed: suppressed.map(withFix) };
+  const [findings, suppressed] = [result.findings.map(withFix), result.suppressed.map(withFix)];
+  return withoutSecrets({ ...result, findings, suppressed }, all);
 }

@@ -1,6 +1,7 @@
 /** Hides any number of texts of any length in one pass. A regular expression has limits on both. */
 
 import { redactionMark } from '../model/text/hidden-values.ts';
+import { escaped } from '../model/text/secret-patterns.ts';
 
 /** A shorter text is in a log by chance too often. */
 export const minLiteralLength = 8;
@@ -36,4 +37,14 @@ export function hidingLiterals(literals: readonly string[]): (text: string) => s
     }
     return shown + text.slice(doneTo);
   };
+}
+
+/** As `hidingLiterals`, and a shorter text is hidden where it is a word of its own. */
+export function hidingWords(words: readonly string[]): (text: string) => string {
+  const hideLong = hidingLiterals(words);
+  const short = [...new Set(words.filter(({ length }) => length < minLiteralLength))];
+  if (short.length === 0) return hideLong;
+  const any = short.sort((a, b) => b.length - a.length).map(escaped);
+  const pattern = new RegExp(`(?<![^\\W_])(?:${any.join('|')})(?![^\\W_])`, 'g');
+  return (text) => hideLong(text).replace(pattern, redactionMark);
 }

@@ -1,20 +1,15 @@
 /** Which of the hidden values, and which parts of them, are also hidden in logs and messages. */
 
-import { getSystemErrorMap } from 'node:util';
 import { isRedisError } from '../expectations/workloads/redis-error.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { redisWord } from '../source/select/object-facts.ts';
 import { type HiddenPlace, type Judged, judgeValues } from './hidden-places.ts';
 import { minLiteralLength } from './literals.ts';
 import { isProgramFile, isSecretName, type Known, shownValue } from './shown-values.ts';
+import { systemErrors } from './words.ts';
 
 /** Words of this length together are unlikely to be in a log by chance. */
 const minPhraseLength = 16;
-/**
- * OS error texts, such as `permission denied`. They stay readable even if an app's manifests
- * contain them, because Redis logs them as the reason for a failure.
- */
-const systemErrors = new Set([...getSystemErrorMap().values()].map(([, message]) => message));
 const hostOrFile = /\w[./]\w|:\d/;
 
 /** What a program says or calls by name: `'Could not save'`, `'queue:orders'`. */

@@ -4,7 +4,7 @@ import { encodingsOf, escapesPattern } from '../model/text/secret-encodings.ts';
 import { escaped, redactByPattern } from '../model/text/secret-patterns.ts';
 import { hideRequestSecrets } from './command-secrets.ts';
 import { mapFields, sentenceFields } from './event-fields.ts';
-import { hidingLiterals } from './literals.ts';
+import { hidingLiterals, hidingWords } from './literals.ts';
 import type { Secrets } from './secrets.ts';
 import { redactWeak } from './weak-passwords.ts';
 
@@ -26,7 +26,7 @@ export function redactor({ anywhere: all, asWords, weak = [], unknown = [] }: Se
   const hideFirst = hidingLiterals(
     [...files, ...unknown.filter((value) => endsValue.test(value))].flatMap(encodingsOf),
   );
-  const hideLast = hidingLiterals(unknown.flatMap(encodingsOf));
+  const hideLast = hidingWords(unknown.flatMap(encodingsOf));
   const pattern = alternatives([
     ...anywhere.flatMap((value) => encodingsOf(value).map(escaped)),
     ...asWords.flatMap((value) => [

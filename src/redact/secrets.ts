@@ -7,7 +7,9 @@ import { scriptSecrets, withSedBreaks } from './command-secrets.ts';
 import { judgeValues } from './hidden-places.ts';
 import { loggedValues } from './logged-values.ts';
 import { scriptTokens } from './random-tokens.ts';
+import { secretTexts, secretWords } from './secret-words.ts';
 import type { WeakPassword } from './weak-passwords.ts';
+import { commonWords } from './words.ts';
 
 /** The values that a run must not reveal. */
 export interface Secrets {
@@ -21,16 +23,14 @@ export interface Secrets {
   /** Passwords that are ordinary words or names; they are hidden only by their place. */
   readonly weak?: readonly WeakPassword[];
   /**
-   * The apps' values that are not shown to be harmless, and the random tokens in Redis's scripts.
-   * There may be thousands.
+   * The words within Secrets and the apps' values that are not shown to be harmless, and the random
+   * tokens in Redis's scripts. There may be thousands.
    */
   readonly unknown?: readonly string[];
 }
 
 const minAnywhereLength = 4;
 const minWordLength = 3;
-/** A line of a multi-line Secret value is a secret itself from this length on. */
-const minLineLength = 16;
 
 /**
  * Every secret value that a run knows: the servers' password, the values in the manifests' Secrets,
@@ -55,11 +55,13 @@ export function secretsOf(
     }));
   const values = [
     ...objects.flatMap((object) =>
-      object.kind === 'Secret' ? secretValues(object) : inlinePasswords(object),
+      object.kind === 'Secret'
+        ? secretTexts(object).map(([, text]) => text)
+        : inlinePasswords(object),
     ),
     ...known,
   ]
-    .flatMap((value) => [value, ...valuesByPattern(value), ...longLines(value)])
+    .flatMap((value) => [value, ...valuesByPattern(value)])
     .map((value) => value.trim())
     .filter(isDistinct);
   const unique = [...new Set(values)];
@@ -69,7 +71,8 @@ export function secretsOf(
     [...names].some((name) => `-${name}-`.includes(`-${value}-`)) ||
     [...commonWords].some((word) => word.includes(value.toLowerCase()));
   const judged = judgeValues(objects);
-  const tokens = scriptTokens(judged).filter((token) => !unique.includes(token));
+  const files = known.filter((value) => value.includes('\n'));
+  const tokens = [...scriptTokens(judged), ...secretWords(objects, files)];
   const unknown = [...loggedValues(objects, judged), ...tokens].filter(isDistinct);
   return {
     anywhere: unique.filter((value) => !isWord(value)),
@@ -77,16 +80,6 @@ export function secretsOf(
     ...(weak.length > 0 && { weak }),
     ...(unknown.length > 0 && { unknown }),
   };
-}
-
-function secretValues(secret: KubeObject): readonly string[] {
-  const { data, stringData } = secret as { data?: unknown; stringData?: unknown };
-  const texts = (map: unknown) =>
-    Object.values(asMap(map)).filter((value) => typeof value === 'string');
-  return [
-    ...texts(data).map((text) => Buffer.from(text, 'base64').toString('utf8')),
-    ...texts(stringData),
-  ];
 }
 
 /** Passwords found by pattern in the object's strings and in `name: X_PASSWORD, value: …`. */
@@ -115,12 +108,6 @@ function optionValues(list: readonly unknown[]): readonly string[] {
   return words.length === list.length ? valuesByPattern(words.map(withoutComments).join(' ')) : [];
 }
 
-function longLines(value: string): readonly string[] {
-  if (!value.includes('\n')) return [];
-  const lines = value.split('\n').map((line) => line.trim());
-  return lines.filter((line) => line.length >= minLineLength && !/\s|^-----|^#/.test(line));
-}
-
 /** Names are visible everywhere in the report and the manifests, so they are no secrets. */
 function namesIn(object: KubeObject): readonly string[] {
   const { name, namespace, labels } = object.metadata;
@@ -134,20 +121,3 @@ function isNumber(value: string): boolean {
 function isCommonWord(value: string): boolean {
   return commonWords.has(value.toLowerCase());
 }
-
-/** Words that the servers, Kubernetes and this tool use themselves. */
-const commonWords: ReadonlySet<string> = new Set(
-  `default master mymaster slave replica primary secondary cluster sentinel redis valkey server node nodes pod
-   pods admin administrator root user username users password passwd secret auth none null true false yes
-   no on off localhost local host hosts port data app name namespace test testing dev prod production
-   staging main hits hit-counter hit-counter-lb redis-cluster redis-server redis-sentinel redis-master
-   redis-replica redis-password redis-auth valkey-server timeout closed refused reset connect-timeout
-   not-connected unknown unknown-reply error failed running waiting terminated pending ready completed
-   moved ask noauth wrongpass noperm clusterdown readonly loading misconf noreplicas crossslot tryagain
-   masterdown execabort busy oom econnrefused econnreset etimedout enotfound ehostunreach epipe
-   myself fail noaddr handshake connected disconnected tool self already info config get set ping pong
-   opaque all read write public private key keys value values config.yaml redis.conf nodes.conf 6379 6380
-   26379 16379 tls.crt tls.key ca.crt always never http https tcp udp ipv4 ipv6 protected`
-    .split(/\s+/)
-    .filter((word) => word !== ''),
-);

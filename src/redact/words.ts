@@ -1,5 +1,7 @@
 /** Tells text that a person composed of words from text that may have been drawn at random. */
 
+import { getSystemErrorMap } from 'node:util';
+
 const run = /[\p{L}\p{N}]+/gu;
 /** `8080`, `30s`, `512Mi`. A longer number may be an account's or a key. */
 const number = /^\d{1,12}(?:[a-zA-Z]{1,2}|[KMGT]iB)?$/;
@@ -38,3 +40,28 @@ function isCamelCase(text: string): boolean {
   const [acronym = '', ...more] = (text.match(hump) ?? []).filter((part) => !spokenHump.test(part));
   return more.length === 0 && acronym.length <= maxAcronymLength;
 }
+
+/**
+ * OS error texts, such as `permission denied`. They stay readable even if an app's manifests
+ * contain them, because Redis logs them as the reason for a failure.
+ */
+export const systemErrors = new Set(
+  [...getSystemErrorMap().values()].map(([, message]) => message),
+);
+
+/** Words that the servers, Kubernetes and this tool use themselves. */
+export const commonWords: ReadonlySet<string> = new Set(
+  `default master mymaster slave replica primary secondary cluster sentinel redis valkey server node nodes pod
+   pods admin administrator root user username users password passwd secret auth none null true false yes
+   no on off localhost local host hosts port data app name namespace test testing dev prod production
+   staging main hits hit-counter hit-counter-lb redis-cluster redis-server redis-sentinel redis-master
+   redis-replica redis-password redis-auth valkey-server timeout closed refused reset connect-timeout
+   not-connected unknown unknown-reply error failed running waiting terminated pending ready completed
+   moved ask noauth wrongpass noperm clusterdown readonly loading misconf noreplicas crossslot tryagain
+   masterdown execabort busy oom econnrefused econnreset etimedout enotfound ehostunreach epipe
+   myself fail noaddr handshake connected disconnected tool self already info config get set ping pong
+   opaque all read write public private key keys value values config.yaml redis.conf nodes.conf 6379 6380
+   26379 16379 tls.crt tls.key ca.crt always never http https tcp udp ipv4 ipv6 protected`
+    .split(/\s+/)
+    .filter((word) => word !== ''),
+);

@@ -26,6 +26,7 @@ import {
 import type { Neighbours } from '../rule.ts';
 import { type Subject, subjectsOf } from '../subject.ts';
 import { lintWithFixes } from '../with-fixes.ts';
+import { withoutSecrets } from '../without-secrets.ts';
 import { unjudgedAddresses } from './addresses.ts';
 import { failoverOf } from './failover.ts';
 import { liveRules, unreadRule } from './rules.ts';
@@ -145,7 +146,7 @@ async function judgeNamespace(
       ...ofState.flatMap(({ finding, isIgnored }) => (isIgnored === ignored ? finding : [])),
       ...others,
     ].map((finding) => ({ ...finding, namespace }));
-  return {
+  const result = {
     redises: rows.map(({ row }) => row),
     servers: linted.servers.map((server) => ({ ...server, namespace })),
     findings: all(false, linted.findings),
@@ -154,6 +155,7 @@ async function judgeNamespace(
       (note) => `${namespace}: ${note}`,
     ),
   };
+  return withoutSecrets(result, objects);
 }
 
 /** What the answer and the findings do not cover. */

@@ -49,6 +49,7 @@ export function encodingsOf(value: string): readonly string[] {
     value.replaceAll(/['\\]/g, '\\$&'), // Python's repr
     value.replaceAll("'", "''"), // YAML, single quotes
     value.replaceAll("'", String.raw`'\''`), // a shell's
+    value.replaceAll("'", `'"'"'`), // BusyBox's
     value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;'),
     ...['&apos;', '&#39;', '&#039;', '&#x27;'].map((mark) => xml(value).replaceAll('&apos;', mark)),
     asciiJson(json).replaceAll('/', '\\/'), // PHP's JSON

@@ -3,6 +3,8 @@ import { inputLimits, mebibytes } from '../input-limits.ts';
 import { tooManyValues } from './size.ts';
 import { type Refuse, tooDeep } from './tokens.ts';
 
+const noAnchor = 'this alias has no anchor before it; put a text that begins with * in quotes';
+
 /** How much a file holds so far with its aliases expanded. */
 export interface ExpandedSize {
   values: number;
@@ -46,9 +48,10 @@ export function expandAliases(
 
   function expand(node: ParsedNode, depth: number): ParsedNode {
     if (isAlias(node)) {
-      const name = `the alias *${node.source}`;
       const anchor = anchors.get(node.source);
-      if (!anchor) throw refuse(node.range[0], `not valid YAML: ${name} has no anchor before it`);
+      // The name stays out, because it may be a password that lacks its quotes.
+      if (!anchor) throw refuse(node.range[0], `not valid YAML: ${noAnchor}`);
+      const name = `the alias *${node.source}`;
       if (!anchor.size) throw refuse(node.range[0], `${name} is inside the value that it names`);
       total.hasAliases = true;
       add(node, anchor.size.values, anchor.size.characters, depth + anchor.size.levels);

@@ -1,0 +1,132 @@
+/** Splits the text of a Secret, in any format, into the words that could be credentials. Pure. */
+
+import { unescape as unescapeUrl } from 'node:querystring';
+import { asMap } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { secretSetting } from '../model/text/password-names.ts';
+import { valuesByPattern } from '../model/text/secret-patterns.ts';
+import { versionsByDirective } from '../redis/versions.ts';
+import { meantDirective } from '../source/server/directive-names.ts';
+import { withoutComments } from '../source/server/texts.ts';
+import { isToolObject } from './redis-parts.ts';
+import { isProgramFile, isSecretName } from './shown-values.ts';
+import { commonWords, systemErrors, vocabularyOf } from './words.ts';
+
+/** A shorter word is in a log by chance too often. */
+const minWordLength = 6;
+/** Longer data, such as an archive in base64, is hidden only as a whole. */
+const maxWordLength = 2000;
+const { isName, isWords, otherRuns } = vocabularyOf([]);
+const directives = [...versionsByDirective.keys()];
+
+const quoted = /(?<!\\)"((?:[^"\\]|\\.)*)"|'((?:[^']|'')*)'/g;
+/** The text between two separators of any format, and the separator that makes it a key. */
+const field = /([^"'`=:,;@$&?|<>()[\]{}]+)(["']?[ \t]*(?:[:>]|=(?![=\s]*$)))?/g;
+/** What a line has before its value: `- `, `KEY=`, `export KEY=`, `"key": ` or `key `. */
+const lineKey = /^(?:(?:- +|\w+ )?(["']?)[\w.-]+\1[ \t]*[=:]|[\w.-]+[ \t](?![ \t]*#))?[ \t]*/;
+
+/** The keys and decoded values of an object, if it is a Secret. */
+export function secretTexts({ kind, data, stringData }: KubeObject): readonly [string, string][] {
+  const texts = (map: unknown, encoding: BufferEncoding) =>
+    Object.entries(asMap(map)).flatMap(([key, value]): [string, string][] =>
+      typeof value === 'string' ? [[key, Buffer.from(value, encoding).toString()]] : [],
+    );
+  return kind === 'Secret' ? [...texts(data, 'base64'), ...texts(stringData, 'utf8')] : [];
+}
+
+/** The values, phrases and random words in the Secrets and the `files`, unless known to be public. */
+export function secretWords(
+  objects: readonly KubeObject[],
+  files: readonly string[] = [],
+): readonly string[] {
+  const found = [...objects.flatMap(secretTexts), ...files.map((text) => ['', text] as const)]
+    .filter(([, text]) => !text.includes('\0'))
+    .flatMap(([key, text]) => {
+      const lines = text.trim().split(/\r\n?|\n/);
+      const isProgram = isProgramFile(key, text);
+      return [
+        ...(lines.length === 1 ? lines : []),
+        ...valuesByPattern(withoutComments(text)),
+        ...lines.flatMap((line) => [...randomWords(line), ...valuesIn(line.trim(), isProgram)]),
+      ];
+    });
+  const words = [...new Set(found.flatMap(readingsOf))].filter(
+    ({ length }) => length >= minWordLength,
+  );
+  if (words.length === 0) return [];
+  const isPublic = publicTest(objects);
+  return words.filter((word) => !isPublic(word));
+}
+
+/** What may have been drawn at random counts wherever it stands, also as a key or in a comment. */
+function randomWords(line: string): readonly string[] {
+  return (line.match(/[\p{L}\p{N}_+/.~%-]+/gu) ?? [])
+    .filter((word) => !isWords(word))
+    .flatMap((word) => (word.length > maxWordLength ? word : [word, ...otherRuns(word)]));
+}
+
+/** Plain words count only as whole values, because single words of prose are in every log. */
+function valuesIn(line: string, isProgram: boolean): readonly string[] {
+  const words = line.match(/"(?:[^"\\]|\\.)*"|'[^']*'|\S+/g) ?? [];
+  const isAssignment = /^[#\s]*(?:\w+ )?\w+=/.test(line);
+  if (!isAssignment && /^(?:[#;]|\/\/ |-----|\[[\w .-]+\]$)/.test(line)) return [];
+  const named = words.filter((_, at) => isSecretName(words[at - 1] ?? ''));
+  if (isProgram && !isAssignment) return named.filter((word) => words.at(-1) === word);
+  const [first = '', second = ''] = words.map((word) => word.toLowerCase());
+  const name = first === 'sentinel' ? `${first} ${second}` : first;
+  const directive = versionsByDirective.has(name) ? name : meantDirective(name);
+  if (directive !== undefined && !/^[=:]/.test(second)) {
+    const end = words.findIndex((word, at) => at > 1 && word.startsWith('#'));
+    const given = words.slice(name.split(' ').length, end < 0 ? undefined : end);
+    // The first of several arguments names a command, a master or a module.
+    const rest = given.slice(given.length > 1 ? 1 : 0);
+    const isSecret = secretSetting.test(directive) || /rename|module/.test(directive);
+    const ofAcl = words.flatMap((word) => /^(["']?)[<>](.+)\1$/.exec(word)?.[2] ?? []);
+    return [...named, ...ofAcl, ...(isSecret ? rest : [])];
+  }
+  const data = line.replace(/^#\s*/, '');
+  const value = data.replace(lineKey, '');
+  const bare = value.replace(/\s#.*/, '');
+  const fields = [...bare.matchAll(field)].flatMap(([, text = '', key]) => (key ? [] : text));
+  const texts = [...data.matchAll(quoted)]
+    .filter((match) => !/^\s*[:=]/.test(data.slice(match.index + match[0].length).slice(0, 9)))
+    .map(([, double, single]) => double ?? single ?? '');
+  // A URL keeps its host, which explains a failure.
+  const wholes = [value, bare, ...texts].map(
+    (text) => /:\/\/[^\s:/]*:(\S{1,500})@/.exec(text)?.[1] ?? (text.includes('://') ? '' : text),
+  );
+  return [...wholes, ...fields, ...named];
+}
+
+/** A value as it is written, and as a shell or a parser passes it on. */
+function readingsOf(written: string): readonly string[] {
+  const text = written.trim().replace(/^(["'])(.*)\1,?$/, '$2');
+  const unescaped = text.replaceAll(/\\u([\da-f]{4})|\\(.)/gi, (_, code?: string, sign = '') =>
+    code ? String.fromCharCode(Number.parseInt(code, 16)) : sign,
+  );
+  return [text, unescaped, text.replaceAll(/'\\?'{1,2}/g, "'"), unescapeUrl(text)];
+}
+
+/** Public are paths, variables, small numbers, and the words of Redis, the system and the other manifests. */
+function publicTest(objects: readonly KubeObject[]): (word: string) => boolean {
+  const known = new Set([...commonWords, 'svc']);
+  const add = (value: unknown): void => {
+    if (typeof value === 'string')
+      for (const word of withoutComments(value).match(/[\w-]+/g) ?? []) known.add(word);
+    else if (typeof value === 'object' && value !== null) Object.entries(value).flat().forEach(add);
+  };
+  add([...systemErrors, ...directives, ...directives.flatMap((name) => name.split('-'))]);
+  for (const object of objects.filter((one) => !isToolObject(one)))
+    add(object.kind === 'Secret' ? secretTexts(object).map(([key]) => key) : object);
+  // Another manifest may repeat a key, so a random word is public only as a part of a name.
+  const names = vocabularyOf(
+    objects.flatMap(({ metadata }) => [metadata.name, metadata.namespace ?? '']),
+  );
+  const isKnown = (part: string): boolean =>
+    /^(?:\d{0,5}|\d+(?:m?s|[kmg]i?b?))$/i.test(part) ||
+    [part, part.toLowerCase(), part.replace(/-\d\d?$/, '')].some((form) => known.has(form));
+  return (word) =>
+    (word.startsWith('/') && isName(word)) ||
+    (/^\$[{(]?[A-Z_]+[})]?$/.test(word) && isWords(word)) ||
+    (names.isName(word) && word.split(/[ ./:,]/).every(isKnown));
+}

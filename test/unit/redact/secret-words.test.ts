@@ -1,0 +1,82 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { parseManifests } from '../../../src/kube/manifest-text.ts';
+import { sarifOf } from '../../../src/lint/sarif.ts';
+import { lintText } from '../../../src/lint/text.ts';
+import { lintWithFixes } from '../../../src/lint/with-fixes.ts';
+import { redactor } from '../../../src/redact/redact.ts';
+import { secretsOf } from '../../../src/redact/secrets.ts';
+import { storedManifests } from '../../../src/redact/stored-manifests.ts';
+import { leaksIn, plantedSecrets, serverWith } from '../../support/planted-secrets.ts';
+
+/** Whatever stands in a Secret is hidden in any format, and a quoted log still shows its cause. */
+
+const withFile = (text: string, file = 'redis.conf') =>
+  serverWith([{ file, text, value: '' }], ['redis-server', `/secret/${file}`]);
+
+test('no planted secret is left in a log or in the stored manifests', () => {
+  const property = fc.property(plantedSecrets, (planted) => {
+    const objects = serverWith(planted, ['redis-server']);
+    const redact = redactor(secretsOf(objects, []));
+    const lines = planted.flatMap(({ value, text }) => [
+      ...text.split('\n').map((line) => `>>> '${line}'`),
+      `+ upload ${value}`,
+      `+ X='${value.replaceAll("'", String.raw`'\''`)}'`,
+      `+ X='${value.replaceAll("'", `'"'"'`)}'`,
+      JSON.stringify({ rejected: value }),
+      `GET /a/${encodeURIComponent(value)}`,
+    ]);
+    const output = [...lines.map(redact), storedManifests(objects, redact)].join('\n');
+    expect(leaksIn(output, planted)).toEqual([]);
+  });
+  fc.assert(property, { seed: 1, numRuns: 15, endOnFailure: true });
+});
+
+test('no output of lint shows a planted secret', async () => {
+  const property = fc.asyncProperty(plantedSecrets, async (planted) => {
+    for (const one of planted.filter(({ file }) => /conf$|acl$|^block/.test(file))) {
+      const objects = withFile(`${one.text.trim()} # rotated\nport 6379 # usual\n`);
+      const result = await lintWithFixes({ objects }, {});
+      expect(result.findings.map(({ id }) => id)).toContain('comment-after-directive');
+      const outputs = [lintText(result, 'verbose'), result, sarifOf(result, '/')];
+      expect(leaksIn(JSON.stringify(outputs), [one])).toEqual([]);
+    }
+  });
+  await fc.assert(property, { seed: 1, numRuns: 4, endOnFailure: true });
+});
+
+test.each([
+  ['dbfilename Rn8mCe3kGz6yBt1v # rotated', 'dbfilename', undefined],
+  ['Rn8mCe3kGz6yBt1v a # rotated', '******', undefined],
+  ['appendfsync everysec # usual', 'appendfsync', 'appendfsync everysec'],
+])('lint of the line %j in a Secret names %s', async (line, name, corrected) => {
+  const { findings } = await lintWithFixes({ objects: withFile(`${line}\n`) }, {});
+  const finding = findings.find(({ id }) => id === 'comment-after-directive');
+  expect(finding?.message).toContain(`after ${name} for`);
+  expect(finding?.fix.snippet?.text.split('\n')[1]).toBe(corrected);
+});
+
+test.each([
+  ['rename-command FLUSHALLL wipeitall', ">>> 'rename-command FLUSHALLL ******'"],
+  ['maxmemory-policy allkeys-lruu', ">>> 'maxmemory-policy allkeys-lruu'"],
+  ['maxmemroy 100000000', ">>> 'maxmemroy 100000000'"],
+  ['user app on >opensesame +@dangerus', "Error in user declaration '+@dangerus'"],
+  ['export UPLOAD_ID=bluewhale', '+ export UPLOAD_ID=******'],
+  ['{"private_key_id": "bluewhale"}', 'KeyError: private_key_id'],
+  ['DIR=/var/backups', "Can't chdir to '/var/backups'"],
+  ['HOST=redis-0.redis.default.svc', 'cannot resolve redis-0.redis.default.svc'],
+  ['URL=redis://:bluewhale@cache.example.com:6379', 'ENOTFOUND cache.example.com'],
+  ['# A wrong number of arguments is refused', 'Bad directive or wrong number of arguments'],
+  ['hint: the directive takes two arguments', 'Bad directive or wrong number of arguments'],
+  ['requirepass $CACHE_LOGIN', 'cannot expand $CACHE_LOGIN'],
+  ['on_error: denied', 'Permission denied'],
+  ['#!/bin/sh\necho "cannot reach anybody"', 'cannot reach anybody'],
+])('with %j in a Secret, a log still says %j', (text, shown) => {
+  const redact = redactor(secretsOf(withFile(`${text}\n\nport 6379\n`, 'file'), []));
+  expect(redact(shown.replace('******', /wipeitall|bluewhale/.exec(text)?.[0] ?? ''))).toBe(shown);
+});
+
+test('a password that YAML takes for an alias is not quoted', () => {
+  const parse = () => parseManifests('kind: Secret\nstringData:\n  a: *bluewhale\n', 'a.yaml');
+  expect(parse).toThrow(/^(?!.*bluewhale).*has no anchor/s);
+});
