@@ -31,6 +31,8 @@ export interface Dial {
   readonly service: string;
   readonly pod: string | null;
   readonly port: number;
+  /** The client may mean the Sentinel at the same host, so only the host is judged. */
+  readonly isPortGuessed?: true;
   /** `KIND/NAME` of the proxy behind the Service. */
   readonly proxy: string | null;
   /** Null when no server is known to listen on the port. */
@@ -71,6 +73,10 @@ export async function tryDial(context: DialContext, dial: Dial): Promise<RouteTr
   if (ip === undefined) {
     const what = pod === null ? 'has no ready endpoint' : 'does not list that pod';
     return { outcome: 'unreachable', text: `Service ${service} ${what}` };
+  }
+  if (dial.isPortGuessed) {
+    const text = `its settings name a master but no port, and Service ${service} leads to both a server and a Sentinel; a port in the address would decide`;
+    return { outcome: 'unread', text };
   }
   const address = authorityOf({ host: pod === null ? service : ip, port });
   const attempt = (tls: boolean) => tryAddress(context, { ...dial, tls }, address, pods);

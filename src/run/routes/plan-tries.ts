@@ -8,6 +8,7 @@ import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isTurnedOff } from '../../source/routes/connection.ts';
 import { followIntervalMs } from '../../source/routes/follow-interval.ts';
+import { hasVariable } from '../../source/routes/hosts.ts';
 import { mentionCount } from '../../source/routes/master-names.ts';
 import type { Address, Login, Route, Routing } from '../../source/routes/route.ts';
 import { mayOnlyWait } from '../../source/routes/route.ts';
@@ -101,6 +102,11 @@ function dialOf(
     return { outcome: 'elsewhere', text: 'its address is none of this Redis' };
   const absent = [service, proxy].find((one) => one && !deployed.objects.includes(one));
   if (absent) return { outcome: 'unread', text: `the run leaves out ${objectName(absent)}` };
+  if (pod !== null && hasVariable(pod)) {
+    const text =
+      "the pod's name has a variable that the manifests do not resolve; a full name would decide";
+    return { outcome: 'unread', text };
+  }
   if (route.tls && !deployed.tls) {
     // The observer reaches these servers without TLS, and no port speaks both.
     const isPlain =
@@ -152,6 +158,7 @@ function dialOf(
     service: service.metadata.name,
     pod,
     port,
+    ...(route.isPortGuessed && { isPortGuessed: route.isPortGuessed }),
     proxy: proxy && `${proxy.kind}/${proxy.metadata.name}`,
     listener: reached[0]?.kind ?? null,
     login: loginOf(route.login, deployed.user, deployed.password),

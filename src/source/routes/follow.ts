@@ -15,7 +15,7 @@ import { podLabelsOf, redisWord } from '../select/object-facts.ts';
 import { likelyNumber } from '../server/likely.ts';
 import type { Server } from '../server/server.ts';
 import { declaredPorts, redisPort, sentinelPort } from '../server/signs.ts';
-import { clusterDomain, namesHost } from './hosts.ts';
+import { clusterDomain, hasVariable, namesHost } from './hosts.ts';
 import { listenerOf, runsOnlyProxy } from './proxy-program.ts';
 import type { Address, Defect } from './route.ts';
 
@@ -127,7 +127,7 @@ export function locate(
     isQualified && (metadata.namespace || 'default') === 'default';
   // The cluster's DNS knows no name that lacks the namespace or `svc`.
   const isMalformed = isQualified ? namespace === undefined : host.endsWith('.cluster.local');
-  if (isMalformed) return { service: null, pod, isCertain: true, isLocal: true };
+  if (isMalformed) return { service: null, pod, isCertain: true, isLocal: !hasVariable(host) };
   const named = domain.length > 0 ? [] : called(name);
   const [service = null, another] = named.filter(named.some(isHere) ? isHere : mayBeHere);
   const isDecided = service !== null && !another && serviceSpecOf(service).type !== 'ExternalName';
@@ -220,6 +220,22 @@ export function blockedMaster({ index, servers }: Network, client: KubeObject): 
     : null;
 }
 
+/** Whether any port of a host leads to a Sentinel. */
+export function offersSentinel(network: Network, client: KubeObject, host: string): boolean {
+  const located = locate(network, client, host);
+  return portsAt(network, located).some((port) => {
+    const { reached, defect } = follow(network, client, located, port);
+    return defect?.kind !== 'port' && reached.some(({ kind }) => kind === 'sentinel');
+  });
+}
+
+/** The ports of a host's Service, and then those of the servers behind it. */
+function portsAt({ backends }: Network, { service }: Located): readonly number[] {
+  if (!service) return [];
+  const servers = backends.get(service)?.servers ?? [];
+  return [...portsOf(service).map(({ port }) => port), ...servers.flatMap(listeningPorts)];
+}
+
 /** The port that the app's code must have where no setting names one: the first that leads to Redis. */
 export function assumedPort(
   network: Network,
@@ -228,10 +244,9 @@ export function assumedPort(
   usual: number,
 ): number {
   const listed = located.service ? portsOf(located.service).map(({ port }) => port) : [];
-  const servers = (located.service && network.backends.get(located.service)?.servers) ?? [];
   if (listed.includes(usual) && located.service && !isHeadless(located.service)) return usual;
   return (
-    [usual, ...listed, ...servers.flatMap(listeningPorts)].find((port) => {
+    [usual, ...portsAt(network, located)].find((port) => {
       const { reached, proxy, defect } = follow(network, client, located, port);
       return defect?.kind !== 'port' && (reached.length > 0 || proxy !== null);
     }) ?? usual

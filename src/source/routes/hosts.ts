@@ -75,6 +75,11 @@ export function addressesIn({
   return mayBeHost ? [{ ...whole, scheme: '', isCertain }] : [];
 }
 
+/** Whether a host, or a label of it, has a placeholder that the manifests do not resolve. */
+export function hasVariable(name: string): boolean {
+  return /[^a-z\d.-]/.test(name);
+}
+
 /** As a template renders an address whose host is an unset value. */
 export function hasEmptyHost({ value }: Pick<Setting, 'value'>): boolean {
   return value !== null && /^(\w+:\/\/(\S*@)?)?(:\d*)?(\/\d*)?([?,]\w+=.*)?$/.test(value.trim());
