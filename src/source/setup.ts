@@ -73,6 +73,8 @@ export interface Setup {
   readonly redisPorts: Map<string, number>;
   /** The same for containers that run a Sentinel. One that only its answer shows is added. */
   readonly sentinelPorts: Map<string, number>;
+  /** The part of each presumed server, by `KIND/NAME`. Corrected when no server answers there. */
+  readonly presumed?: Map<string, PodEvent['part']>;
   /** The plan's selector for the Redis pods, or how to recognise them without one. */
   readonly selector: ServerChoice;
   /** The servers' password; null when there is none. */

@@ -3,6 +3,7 @@ import { addRunLabels, namespaceOf } from '../../kube/labels.ts';
 import { ownPod, shippedPod } from '../../kube/own-pods/own-pod.ts';
 import { readPodPatch } from '../../kube/own-pods/read-pod-patch.ts';
 import { withServerProgram } from '../../kube/server-program.ts';
+import { clientName } from '../../model/application/pairing.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
 import { asMap } from '../../model/json-value.ts';
@@ -320,6 +321,9 @@ async function prepareOne(
       observerPod: forwarded ? runName(observerService) : null,
       redisPorts: servers.redisPorts,
       sentinelPorts: servers.sentinelPorts,
+      ...(servers.presumed.length > 0 && {
+        presumed: new Map(servers.presumed.map((one) => [clientName(one), 'redis'])),
+      }),
       selector: servers.selector,
       password,
       user,

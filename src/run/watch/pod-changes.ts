@@ -61,6 +61,10 @@ export function podChanges({
       const present = new Set(pods.map(({ metadata }) => metadata.uid ?? ''));
       for (const [uid, { name }] of known) if (!present.has(uid)) recordGone(uid, name);
     },
-    turns: () => [...turns].map(([uid, turn]) => ({ uid, turn })),
+    // A presumed server may have been left out since its last event.
+    turns: () =>
+      [...turns]
+        .filter(([uid]) => recorder.world.pods.get(uid)?.part !== 'other')
+        .map(([uid, turn]) => ({ uid, turn })),
   };
 }

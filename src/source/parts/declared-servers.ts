@@ -40,6 +40,17 @@ export function serverContainers(
   return new Set(found.filter((one) => one.kind === kind).map(({ container }) => container.name));
 }
 
+/** Whether only a name suggests a workload's server: no start of it is read, and no Service leads to it. */
+export function isPresumedServer(objects: readonly KubeObject[], workload: KubeObject): boolean {
+  const port = declaredServer(objects, workload, false)?.port;
+  const found = recognisedIn(objects)(workload);
+  return (
+    found.length > 0 &&
+    found.every(({ kind, isGuess }) => isGuess && kind === 'data') &&
+    !servicePortsOf(objects, workload).some((one) => one === port)
+  );
+}
+
 /** Whether a workload, even one with a server's image, only runs scripts around `redis-cli`. */
 export function scriptedClient(objects: readonly KubeObject[], workload: KubeObject): boolean {
   const containers = containersOf(objects, workload);

@@ -1,6 +1,7 @@
 import { withSourceOf } from '../../kube/manifest-source.ts';
 import { podState } from '../../kube/pod-state.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { workloadNameOf } from '../../model/application/workload.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
 import { changeAt } from '../../model/json-value.ts';
@@ -67,11 +68,14 @@ export function partOfPod(
   {
     existing,
     selector,
+    presumed,
   }: {
+    readonly presumed?: ReadonlyMap<string, PodEvent['part']>;
     readonly existing: ReadonlyMap<string, PodEvent['part']> | null;
     readonly selector: ServerChoice;
   },
 ): PodEvent['part'] {
+  if (presumed?.get(workloadNameOf(podState(pod))) === 'other') return 'other';
   const known = existing?.get(pod.metadata.name) ?? existing?.get(workloadOf(podState(pod)));
   return known ?? partOf(pod, selector);
 }

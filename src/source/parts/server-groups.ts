@@ -180,6 +180,16 @@ function hostNames(
   ];
 }
 
+/** Whether a server or a Sentinel names the pod as its master, replica or peer. */
+export function isKnownToServers(
+  objects: readonly KubeObject[],
+  world: WorldState,
+  pod: PodState,
+): boolean {
+  const names = hostNames(objects, workloadOf(pod), [pod]);
+  return reportsPeer(world, liveServerPods(world), [pod], names);
+}
+
 /** Whether a server in `own` mentioned an address or host name of the others. */
 function reportsPeer(
   world: WorldState,

@@ -8,6 +8,7 @@ import {
   declaredSentinel,
   declaredServer,
   declaredServerIn,
+  isPresumedServer,
   scriptedClient,
   serverContainers,
   servicePortsOf,
@@ -21,6 +22,8 @@ export interface ServerWorkloads {
   readonly selector: ServerChoice;
   /** Workloads that run data servers. */
   readonly redis: readonly KubeObject[];
+  /** Those of `redis` that neither the plan nor the manifests show to be servers. */
+  readonly presumed: readonly KubeObject[];
   /** Workloads that run a Sentinel of this set-up. */
   readonly sentinels: readonly KubeObject[];
   /** Client ports by `WORKLOAD/CONTAINER`, and by container name alone. */
@@ -62,9 +65,11 @@ export function serverWorkloads(
   for (const name of redisPorts.keys()) if (!name.includes('/')) sentinelPorts.delete(name);
   for (const { name } of redis.filter((one) => !sentinels.includes(one)).flatMap(containersIn))
     sentinelPorts.delete(name);
+  const isChosen = labels !== null || Boolean(named.container);
   return {
     selector,
     redis,
+    presumed: isChosen ? [] : redis.filter((one) => isPresumedServer(objects, one)),
     sentinels,
     redisPorts,
     sentinelPorts,

@@ -38,6 +38,8 @@ const startCommand =
 /** Signs that a script may start a server without naming a known one. */
 const mayServe = /-server\b|entrypoint|\$@|\$\*|\brun\.sh\b/;
 const clientProgram = /\b(redis|valkey)-cli\b/;
+/** A call of the client with its arguments, which start no server. */
+const clientCall = /\b(?:redis|valkey)-cli[ \t](?:\\\n|\$\([^()\n]*\)|[^;&|()`\n])*/g;
 
 /** The image of the container named `plain` is assumed to start as the official one does. */
 export function startsOf(containers: readonly Container[], plain?: string): Start[] {
@@ -190,7 +192,9 @@ export function isScriptedClient(container: Container, pod: readonly Container[]
   const serves =
     declaredPorts(container.spec).some((port) => [redisPort, sentinelPort].includes(port)) ||
     [commandOf(container), ...files].some(
-      (text) => mayServe.test(text) || withoutComments(text).search(startCommand) >= 0,
+      (text) =>
+        mayServe.test(text.replaceAll(clientCall, '')) ||
+        withoutComments(text).search(startCommand) >= 0,
     );
   return !serves && files.some((text) => clientProgram.test(text));
 }

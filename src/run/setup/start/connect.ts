@@ -11,8 +11,7 @@ import { awaitFirstPolls } from './form.ts';
 export async function connect(
   watching: Pick<Watching, 'connectObserver'>,
 ): Promise<TopologyContext> {
-  const observed = await logIn(await watching.connectObserver());
-  await awaitFirstPolls(observed);
+  const observed = await awaitFirstPolls(await logIn(await watching.connectObserver()));
   if (await findHiddenSentinels(observed)) await awaitFirstPolls(observed);
   await refuseProxies(observed);
   await refuseMultipleSetups(observed);

@@ -20,6 +20,7 @@ import { type RedisServer, redisServers, sentinelServers } from '../../watch/wor
 import { operatorErrorText } from '../steps/operator-logs.ts';
 import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
 import { readLayout } from './placement.ts';
+import { withoutPresumedServers } from './presumed-servers.ts';
 import { recordLogs, throwIfFormingPodFailed, throwIfNeverStarts, watchStarts } from './ready.ts';
 import { endedServer } from './start-failure.ts';
 import { watchRefusals, whyUnobservable } from './unobservable.ts';
@@ -188,13 +189,16 @@ async function throwIfServerExited(context: ObservedContext, cause: Error): Prom
   }
 }
 
-/** Waits until the observer has polled every Redis pod once. */
-export async function awaitFirstPolls(context: ObservedContext): Promise<void> {
+/**
+ * Waits until the observer has polled every Redis pod once.
+ * @returns the context without the presumed servers that turned out to be none
+ */
+export async function awaitFirstPolls(context: ObservedContext): Promise<ObservedContext> {
   const { recorder } = context;
   const starting = watchStarts(context, 'redis');
   const throwRefused = watchRefusals(context);
   const tryOtherPorts = probeOtherPorts(context);
-  await waitExcludingStalls(
+  return waitExcludingStalls<ObservedContext>(
     context,
     {
       what: 'the observer to reach every Redis pod',
@@ -224,11 +228,13 @@ export async function awaitFirstPolls(context: ObservedContext): Promise<void> {
         ...(refused === null ? [] : [refused.message]),
       ];
       return waiting.length === 0
-        ? { done: true, value: undefined }
+        ? { done: true, value: context }
         : { done: false, seen: waiting.join('; ') };
     },
   ).catch(async (error: unknown) => {
     if (!(error instanceof DeadlineError)) throw error;
+    const rest = await withoutPresumedServers(context);
+    if (rest !== null) return awaitFirstPolls(rest);
     const why = await whyUnobservable(context, error);
     if (why instanceof SetupBroken) {
       for (const pod of livePods(recorder.world)) {

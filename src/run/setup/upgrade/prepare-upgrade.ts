@@ -112,6 +112,9 @@ export function withUpgrade(
     applied,
     redisPorts: new Map([...next.setup.redisPorts, ...setup.redisPorts]),
     sentinelPorts: new Map([...next.setup.sentinelPorts, ...setup.sentinelPorts]),
+    presumed: new Map(
+      [...(setup.presumed ?? [])].filter(([name]) => next.setup.presumed?.has(name)),
+    ),
     remarks: [...new Set([...setup.remarks, ...next.setup.remarks])],
     ...(imageChanges.length > 0 && { imageChanges }),
     upgrade: {

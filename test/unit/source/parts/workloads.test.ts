@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { changeAt } from '../../../../src/model/json-value.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { proxyService } from '../../../../src/source/parts/services/proxy.ts';
 import { serverWorkloads } from '../../../../src/source/parts/workloads.ts';
@@ -32,6 +33,10 @@ const workload = (name: string, script: string, containerPort: number): readonly
 test.each([
   ['asks a server', 'n=$(redis-cli -c -h redis INCR n); echo $n', 3000, 'other'],
   ['starts one', 'redis-cli -h peer ping; exec redis-server /c', 7000, 'redis'],
+  ['passes its arguments to the client', 'ask() { redis-cli -h r "$@"; }; ask ping', 3000, 'other'],
+  ['does so over two lines', 'n=$(redis-cli -h $(cat /h) \\\n  "$@")', 3000, 'other'],
+  ['asks, and then runs its arguments', 'redis-cli ping "$1" && exec "$@"', 7000, 'redis'],
+  ['gives a reply to a program', 'exec /start $(redis-cli get peer) "$@"', 7000, 'redis'],
   ['becomes what it is told', 'redis-cli -h peer ping; exec "$@"', 7000, 'redis'],
   [
     'waits for the master and watches it',
@@ -148,4 +153,28 @@ test.each([
   const watch = workload('watch', `cat >/c <<END\n${conf}\nEND\nredis-sentinel /c\n`, 5000);
   const objects = [podsOf('cache', server), podsOf('queue', server), ...watch];
   expect(serverWorkloads(objects, 'app=cache').sentinels).toHaveLength(ours);
+});
+
+test.each([
+  ['only its image suggests it', 'exec "$@"', 7000, {}, true],
+  ['its script starts it', 'exec redis-server', 7000, {}, false],
+  ['it declares the usual port', 'exec "$@"', 6379, {}, false],
+  ['the plan names its container', 'exec "$@"', 7000, { container: 'c' }, false],
+])('a server is presumed or not if %s', (_, script, port, named, isPresumed) => {
+  const found = serverWorkloads(workload('web', `#!/bin/sh\n${script}\n`, port), null, [], named);
+  expect(found.redis).toHaveLength(1);
+  expect(found.presumed).toEqual(isPresumed ? found.redis : []);
+});
+
+test('a server to which a Service or the selector leads is not presumed', () => {
+  const [files, web] = workload('web', '#!/bin/sh\nexec "$@"\n', 7000) as KubeObject[];
+  const objects = [
+    files,
+    changeAt(web, ['spec', 'template', 'metadata'], () => ({ labels: { app: 'web' } })),
+  ] as KubeObject[];
+  const spec = { selector: { app: 'web' }, ports: [{ port: 7000 }] };
+  const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec };
+  expect(serverWorkloads(objects, null).presumed).toHaveLength(1);
+  expect(serverWorkloads([...objects, service], null).presumed).toEqual([]);
+  expect(serverWorkloads(objects, 'app=web').presumed).toEqual([]);
 });
