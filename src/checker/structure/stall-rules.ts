@@ -10,7 +10,7 @@ export interface Repairers {
   /** An operator, a Job or a script, which a stall delays. Null when the report does not say. */
   readonly hasAutomation: boolean | null;
   readonly hasSentinels: boolean;
-  /** Every address that a server's pod has had. */
+  /** Every address that the pod of a server or Sentinel has had. */
   readonly podIps: ReadonlySet<string>;
 }
 
@@ -165,7 +165,7 @@ type Evidence = Pick<RunIndex, 'plan' | 'events'>;
 export function repairersOf(run: Evidence, world: WorldState): Repairers {
   const declared = ofKind(run.events, 'places').map(({ declared }) => declared?.mayRepair);
   const isKnown = declared.length > 0 && !declared.includes(undefined);
-  const pods = ofKind(run.events, 'pod').filter(({ part }) => part === 'redis');
+  const pods = ofKind(run.events, 'pod').filter(({ part }) => ['redis', 'sentinel'].includes(part));
   return {
     hasAutomation: isKnown ? declared.includes(true) || hasOutsideHelp(run, world) : null,
     hasSentinels: ofKind(run.events, 'view').some(({ view }) => view.kind === 'sentinel'),

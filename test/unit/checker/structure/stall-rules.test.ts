@@ -41,6 +41,10 @@ const twice = of({ kind: 'listed-twice', ...entry, pod: 'redis-0', addresses: ['
 const linkTo = (master: string) =>
   of({ kind: 'link-down', pod: 'redis-1', link: 'down', master, astray: true });
 const deadLink = linkTo('10.0.0.9:6379');
+const silent = (error: string): CheckViolation => ({
+  ...sampleViolations.link,
+  violation: { kind: 'unreachable', pod: 'redis-0', error },
+});
 const unobserved: CheckViolation = { ...sampleViolations.link, code: 'unobserved' };
 
 /** The violations last from `fromS` to 90 s, and all is healthy before. */
@@ -76,10 +80,15 @@ describe.each([
 test.each<[string, CheckViolation[], Partial<Repairers>?]>([
   ['an entry that the next hello may replace', [counted(2)]],
   ['a surplus entry while a start script may be running', [counted(3), sampleViolations.gone]],
+  ['a surplus entry while a server refuses connections', [counted(3), silent('ECONNREFUSED')]],
   ['a dead link that a Sentinel may correct', [deadLink], { hasSentinels: true }],
   ["a link to what may be a Service's address", [linkTo('10.96.0.9:6379')]],
 ])('a stall excuses %s', (_, violations, change) => {
   expect(judged(violations, change)).toMatchObject(excused);
+});
+
+test('a server that only times out is not starting, so it excuses no surplus entry', () => {
+  expect(judged([counted(3), silent('timeout')]).verdict).toBe('fail');
 });
 
 describe('a new Sentinel that watches the deleted master', () => {
@@ -89,6 +98,19 @@ describe('a new Sentinel that watches the deleted master', () => {
 
   test('fails if it knows nobody, and nobody knows its address', () => {
     expect(judged([noPeers, noReplicas, counted(2)]).verdict).toBe('fail');
+  });
+  test('fails in a pod of its own too', () => {
+    const events = [podAt(1, 8), { ...podAt(1, 9), part: 'sentinel' as const }];
+    const { podIps } = repairersOf(bareIndex(events), worldOf());
+    const peer = of({
+      kind: 'sentinel-count',
+      ...entry,
+      knows: 2,
+      there: 2,
+      astray: ['10.0.0.10:26379'],
+    });
+    expect(judged([noPeers, noReplicas, peer], { podIps }).verdict).toBe('fail');
+    expect(judged([noPeers, noReplicas, peer])).toMatchObject(excused);
   });
   test.each<[string, CheckViolation[], Partial<Repairers>?]>([
     ['its peers have its address', [noPeers, noReplicas]],
