@@ -29,6 +29,8 @@ export interface ShellCommand {
   readonly guards: readonly Guard[];
   /** The operator that ends it: `|`, `&`, `&&`, `||`, `;`. */
   readonly end: string;
+  /** The command, or a list or block around it, ends with `&`. */
+  readonly isInBackground: boolean;
   /** The enclosing function. */
   readonly within: string | null;
   /** The file to which the command, or its group, redirects output. */
@@ -45,6 +47,8 @@ interface Block {
   readonly kind: 'group' | 'branch' | 'case';
   /** The index of the block's first command. */
   readonly first: number;
+  /** The index of the first command in the list that the block is a part of. */
+  readonly listStart: number;
   readonly within: string | null;
   /** The conditions around the block. */
   readonly outer: readonly Guard[];
@@ -73,7 +77,9 @@ export function parseShell(script: string): readonly ShellCommand[] {
   const commands: Draft[] = [];
   const blocks: Block[] = [];
   const documents: { command: Draft; delimiter: string; isQuoted: boolean }[] = [];
-  let [at, start, line, counted] = [0, 0, 0, 0];
+  /** The commands of each outermost list that ends with `&`. */
+  const background: { from: number; to: number }[] = [];
+  let [at, start, line, counted, listStart] = [0, 0, 0, 0, 0];
   let current: Draft | null = null;
   let closed: Block | undefined;
   let definition: string | null = null;
@@ -109,6 +115,7 @@ export function parseShell(script: string): readonly ShellCommand[] {
       isConditional,
       guards: guards(),
       end: ';',
+      isInBackground: false,
       within,
       output: null,
       appends: false,
@@ -122,11 +129,17 @@ export function parseShell(script: string): readonly ShellCommand[] {
     blocks.push({
       kind: kind === 'group' && !isPlain ? 'branch' : kind,
       first: commands.length,
+      listStart,
       within,
       outer: guards(),
       own: kind === 'group' ? [] : [null],
     });
     definition = null;
+    listStart = commands.length;
+  };
+  const close = () => {
+    listStart = blocks.at(-1)?.listStart ?? listStart;
+    return blocks.pop();
   };
   const enterBranch = (keyword: string) => {
     const block = blocks.at(-1);
@@ -144,6 +157,12 @@ export function parseShell(script: string): readonly ShellCommand[] {
   };
   const finish = (end: string, offset: number) => {
     if (current) commands.push(Object.assign(current, { end, text: script.slice(start, offset) }));
+    if (end === '&') {
+      while ((background.at(-1)?.from ?? -1) >= listStart) background.pop();
+      background.push({ from: listStart, to: commands.length });
+    }
+    if (end === '\n' ? current || closed : ['&', ';', ';;'].includes(end))
+      listStart = commands.length;
     if (end === '&&' || end === '||')
       chain = current && !isChained ? guardBy(commands.length - 1, end === '&&') : null;
     if (current || end !== '\n')
@@ -182,7 +201,7 @@ export function parseShell(script: string): readonly ShellCommand[] {
       finish(end, offset);
       if (end === '\n') readDocuments();
       if (end === '(') open('group');
-      if (end === ')' && !isPattern) closed = blocks.pop();
+      if (end === ')' && !isPattern) closed = close();
       continue;
     }
     const [, stream, arrow] = take(redirection) ?? [];
@@ -214,7 +233,7 @@ export function parseShell(script: string): readonly ShellCommand[] {
       enterBranch(text);
       if (text === 'function' && take(blank)) definition = word();
       if (['fi', 'done', 'esac', '}'].includes(text)) {
-        closed = blocks.pop();
+        closed = close();
         continue;
       }
       const isKeyword = kind || ['then', 'else', 'elif', 'do', '!', 'function'].includes(text);
@@ -224,7 +243,28 @@ export function parseShell(script: string): readonly ShellCommand[] {
     (current.words as string[]).push(text);
   }
   finish(';', script.length);
+  for (const { from, to } of background)
+    for (const command of commands.slice(from, to)) command.isInBackground = true;
   return commands;
+}
+
+/** The scripts of the outermost command substitutions in a command's text. */
+export function substitutionsIn(text: string): readonly string[] {
+  const scripts: string[] = [];
+  let isQuoted = false;
+  for (let at = 0; at < text.length; at++) {
+    const [before = ' ', char, next] = [text[at - 1], text[at], text[at + 1]];
+    if (char === '\\') at++;
+    else if (char === '"') isQuoted = !isQuoted;
+    else if (char === "'" && !isQuoted) at = closing(text, at) - 1;
+    else if (char === '#' && !isQuoted && /\s/.test(before)) at = `${text}\n`.indexOf('\n', at);
+    else if (char === '`' || (before === '$' && char === '(' && next !== '(')) {
+      const end = closing(text, at) - 1;
+      scripts.push(text.slice(at + 1, end));
+      at = end;
+    }
+  }
+  return scripts;
 }
 
 interface Read {

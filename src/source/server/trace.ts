@@ -30,8 +30,6 @@ export interface Step extends Omit<ShellCommand, 'line' | 'guards'> {
   readonly wordOrigins?: readonly Origin[];
   /** The shell surely stays as its parent. */
   readonly isChild: boolean;
-  /** The step, or a script that runs it, ends with `&`. */
-  readonly isInBackground?: boolean;
   /** The step is in a function that is always called, and has no condition there. */
   readonly isAlwaysCalled?: boolean;
   /** The step tests for a file, and the mounts determine the result. */
@@ -281,7 +279,7 @@ function trace(
           input: command.input === null ? null : expand(command.input),
           origin: linesBelow(origin, command.line),
           isChild: !mayReplace,
-          isInBackground: command.end === '&' || caller.isInBackground === true,
+          isInBackground: command.isInBackground || caller.isInBackground,
           stopsOnError: scope.stopsOnError,
         },
         scope,
@@ -295,6 +293,7 @@ function trace(
   const text = argv.filter((word) => !word.includes('\n')).join(' ');
   const fixed = {
     end: ';',
+    isInBackground: false,
     isConditional: false,
     within: null,
     output: null,

@@ -7,7 +7,6 @@ import {
 } from '../../../checker/structure/stall-rules.ts';
 import { transferMs } from '../../../expectations/transfer.ts';
 import type { RunEvent } from '../../../model/event.ts';
-import { livePods } from '../../../topology/state.ts';
 import type { TopologyContext } from '../../context.ts';
 import { lastGapEndUs, type SharedDeadline } from '../../setup/start/settle.ts';
 import { stallExtension } from '../../watch/stall-aware-wait.ts';
@@ -48,10 +47,12 @@ export function recoveryDeadline(context: TopologyContext, withinMs: number): Sh
     leftMs,
     async isMissed(violations) {
       const nowUs = recorder.nowUs();
+      // A wrong identity fails if it lasts to the end, so whoever may correct it gets the longer wait.
+      const mayBeCorrected = repairers.hasAutomation || hasOutsideHelp(context, recorder.world);
       const incurable = violations.filter(
         (one) =>
           !stallEffectOn(one, violations, repairers).delaysCure &&
-          !(isWrongIdentity(one) && (repairers.hasAutomation || mayCorrectIdentity(context))),
+          !(isWrongIdentity(one) && mayBeCorrected),
       );
       wrongSinceUs = incurable.length > 0 ? (wrongSinceUs ?? nowUs) : null;
       isOtherwiseHealthy = violations.every(({ check }) =>
@@ -71,13 +72,4 @@ function restartsAtUs(event: RunEvent): number {
   if (event.kind === 'rollout-progress') return event.lastUs;
   const isOfFault = event.kind === 'fault' && event.stage !== 'missed';
   return isOfFault || event.kind === 'disk-recovery' ? event.atUs : 0;
-}
-
-/** A wrong identity fails if it lasts to the end, so whoever may correct it gets the longer wait. */
-function mayCorrectIdentity(context: TopologyContext): boolean {
-  const { world } = context.recorder;
-  const hasSidecar = livePods(world).some(
-    ({ containers }) => containers.filter(({ state }) => state !== 'terminated').length > 1,
-  );
-  return hasSidecar || hasOutsideHelp(context, world);
 }

@@ -3,6 +3,7 @@ import {
   convergenceFindings,
   recoveryOf,
 } from '../../../../../src/checker/structure/convergence.ts';
+import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { TopologyContext } from '../../../../../src/run/context.ts';
 import { indexSoFar } from '../../../../../src/run/fault/judge/questions.ts';
@@ -43,6 +44,13 @@ const busy: ScriptOptions = {
     events.map((one) =>
       one.kind === 'host' && one.atUs > releasedMs * 1000 ? { ...one, runDelay: 0.6 } : one,
     ),
+};
+
+const repairing: RunEvent = {
+  atUs: 0,
+  kind: 'places',
+  places: [],
+  declared: { workloads: [], blockedLinks: [], mayRepair: true },
 };
 
 async function recover(options: ScriptOptions, waitsFromS = 0) {
@@ -132,13 +140,8 @@ describe('on a busy host', () => {
 
   test.each<[string, ScriptOptions]>([
     [
-      'a sidecar',
-      {
-        pod: (pod) => ({
-          ...pod,
-          containers: [...pod.containers, { ...pod.containers[0], name: 'repair' }],
-        }),
-      },
+      'a sidecar or a script that may repair it',
+      { events: (events) => [repairing, ...(busy.events?.(events) ?? [])] },
     ],
     [
       'an existing set-up',
