@@ -21,6 +21,7 @@ import type { LintFinding, LintResult } from './result.ts';
 import { bySeverity } from './result.ts';
 import type { LintedRelease } from './rule.ts';
 import { releaseRules } from './rules/release.ts';
+import { unjudgedSupplyNotes } from './rules/supplied-settings.ts';
 import { safeguardRule } from './rules/upgrade.ts';
 import { severityFor } from './severity.ts';
 import { type Subject, subjectsOf } from './subject.ts';
@@ -169,6 +170,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
   }
   const notes = [
     ...new Set([...subjects.flatMap(hiddenVariableNotes), ...subjects.flatMap(unmountedNotes)]),
+    ...new Set(subjects.flatMap(unjudgedSupplyNotes)),
   ];
   return {
     servers: subjects.map(({ workload, container, kind, settings }) => ({

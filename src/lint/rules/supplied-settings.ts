@@ -1,3 +1,5 @@
+import { ignoreEntries } from '../../kube/ignore-annotation.ts';
+import { objectName } from '../../kube/manifest-source.ts';
 import { supplyText } from '../../model/event/settings.ts';
 import { noEffectRuleId } from '../../model/setting-rules.ts';
 import { isCommonDirective } from '../../source/server/directive-names.ts';
@@ -6,20 +8,35 @@ import type { LintRule } from '../rule.ts';
 import type { Subject } from '../subject.ts';
 
 /** Only names of directives are returned, because any other word may be a secret. */
-function lostNames({ kind, settings, isUnread }: Supply, server: Subject): readonly string[] {
+function unreadNames({ kind, settings, isUnread }: Supply, server: Subject) {
   // A note names an unmounted file. Beside a file that is loaded, another may be for another mode.
   const mayBeSpare = kind === 'file' && server.settings.sources.length > 0;
-  if (!isUnread || kind === 'unmounted-file' || mayBeSpare) return [];
   // Most lines of a script or of another program's file are no directives.
   const common = settings.filter(({ name }) => isCommonDirective(name));
-  if (kind === 'file' && common.length * 2 < settings.length) return [];
-  const lost = common.filter((one) => {
+  const isOther = kind === 'file' && common.length * 2 < settings.length;
+  const unread = !isUnread || kind === 'unmounted-file' || mayBeSpare || isOther ? [] : common;
+  const names = { lost: new Set<string>(), undecided: new Set<string>() };
+  for (const one of unread) {
     const setting = server.setting(one.name);
     // A line that is cut off from its command hides the setting by naming it.
-    if (setting.state === 'hidden') return setting.origin === one.origin;
-    return setting.state === 'default' || (kind !== 'file' && !isInStart(one, server));
+    if (setting.state === 'hidden')
+      names[setting.origin === one.origin ? 'lost' : 'undecided'].add(one.name);
+    else if (setting.state === 'default' || (kind !== 'file' && !isInStart(one, server)))
+      names.lost.add(one.name);
+  }
+  return names;
+}
+
+/** A note for each text that the start never reads, and whose settings may arrive in another way. */
+export function unjudgedSupplyNotes(server: Subject): readonly string[] {
+  if (server.kind !== 'data') return [];
+  return suppliesOf(server, server.namespace).flatMap((supply) => {
+    const names = [...unreadNames(supply, server).undecided];
+    const ignored = [supply.origin.object, server.workload].flatMap(ignoreEntries);
+    return names.length === 0 || ignored.some(({ id }) => id === noEffectRuleId)
+      ? []
+      : `${objectName(server.workload)}: ${names.join(', ')} from ${supplyText(supply)} was not judged: the start never passes it on, but a script or a CONFIG SET in the manifests may set it; CONFIG GET on a running server decides`;
   });
-  return [...new Set(lost.map(({ name }) => name))];
 }
 
 export const noEffectRule: LintRule = {
@@ -31,7 +48,7 @@ export const noEffectRule: LintRule = {
   of: 'data',
   check(server) {
     const lost = suppliesOf(server, server.namespace)
-      .map((supply) => ({ supply, names: lostNames(supply, server) }))
+      .map((supply) => ({ supply, names: [...unreadNames(supply, server).lost] }))
       .filter(({ names }) => names.length > 0);
     const clauses = lost.map(
       ({ supply, names }) => `${names.join(', ')} from ${supplyText(supply)}`,

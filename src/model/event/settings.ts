@@ -80,7 +80,7 @@ export function unjudgedSettingsOf(servers: readonly ServerSettings[]): readonly
   const notes = servers.flatMap(({ workload, undecided, unread }) => {
     const why = unread
       ? 'the server did not answer CONFIG GET with its settings'
-      : 'some differ, which a script of the image or an operator may do on purpose';
+      : 'some differ, which a script, a CONFIG SET or an operator may do on purpose';
     return undecided
       ? `whether ${workload} got the settings in ${undecided.join(' and ')} was not judged: ${why}`
       : [];

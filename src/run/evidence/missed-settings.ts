@@ -34,21 +34,21 @@ export function withMissedSettings(reported: ServerSettings, around: Surrounding
   const files = supplies.filter((one) => one.kind === 'file' && hasCommonDirective(one));
   const judged = supplies.map((supply) => ({
     supply,
-    lost: lostOf(supply, server, reported, around, files.length > 1),
+    ...accountOf(supply, server, reported, around, files.length > 1),
   }));
   const missed = judged.flatMap(({ supply, lost }) =>
-    (lost ?? []).map(({ name, origin: { object, path, line } }) => ({
+    lost.map(({ name, origin: { object, path, line } }) => ({
       name,
       by: { kind: supply.kind, name: supply.name },
       place: placeOf(object, path, line),
     })),
   );
   const undecided = judged
-    .filter(({ supply, lost }) => lost === null && hasCommonDirective(supply))
+    .filter(({ supply, isUndecided }) => isUndecided && hasCommonDirective(supply))
     .map(({ supply }) => supplyText(supply));
   const file = judged.find(
     ({ supply, lost }) =>
-      lost?.length &&
+      lost.length > 0 &&
       (supply.kind === 'unmounted-file' || (supply.kind === 'file' && !reported.configFile)),
   );
   return {
@@ -58,7 +58,7 @@ export function withMissedSettings(reported: ServerSettings, around: Surrounding
     ...(file && {
       unloaded: {
         path: file.supply.name,
-        names: file.lost?.map(({ name }) => name) ?? [],
+        names: file.lost.map(({ name }) => name),
         place: placeOf(file.supply.origin.object, file.supply.origin.path),
         ...(file.supply.kind === 'unmounted-file' && { isUnmounted: true }),
       },
@@ -66,41 +66,55 @@ export function withMissedSettings(reported: ServerSettings, around: Surrounding
   };
 }
 
-/** The settings of a text that differ on the server, with nothing to explain that; null if not judged. */
-function lostOf(
+interface Account {
+  /** The settings of a text that differ on the server, with nothing to explain that. */
+  readonly lost: readonly SuppliedSetting[];
+  /** Some setting of the text is neither shown to have arrived nor to be lost. */
+  readonly isUndecided: boolean;
+}
+
+function accountOf(
   supply: Supply,
   server: Server,
   { settings, configFile, unread }: ServerSettings,
   { objects }: Surroundings,
   hasChoice: boolean,
-): readonly SuppliedSetting[] | null {
+): Account {
   const { kind, isUnread } = supply;
-  if (kind === 'file' && configFile === supply.name) return [];
-  if (unread) return null;
+  if (kind === 'file' && configFile === supply.name) return { lost: [], isUndecided: false };
+  if (unread) return { lost: [], isUndecided: true };
   const values = new Map(Object.entries(settings).map(([name, value]) => [canonical(name), value]));
   // A Sentinel reports a master's setting under that master's name.
   const known = supply.settings.flatMap((one) => {
     const ofMaster = values.get(canonical(`${one.name} ${one.words[0]}`));
     const value = ofMaster ?? values.get(one.name);
     const words = one.words.slice(ofMaster === undefined ? 0 : 1);
-    return value === undefined ? [] : { ...one, differs: differs(one.name, words, value) };
+    return value === undefined
+      ? []
+      : { ...one, differs: differs(one.name, words, value, isUnread) };
   });
   // Other programs have a --port and a --timeout too.
   const isForRedis = kind.endsWith('file') || isUnread || hasCommonDirective(supply);
-  if (!isForRedis || known.length * 2 <= supply.settings.length) return [];
   const last = [...new Map(known.map((one) => [one.name, one])).values()];
-  const differing = last.filter((one) => one.differs);
-  if (differing.length === 0 || kind === 'unmounted-file') return differing;
-  const changed = changedAtRunTime(searchableText(objects));
-  const lost = differing.filter(
+  const open = last.filter(
     (one) =>
-      !changed.has(one.name.replace('sentinel ', '')) &&
-      ((isUnread && kind !== 'file') || !isOverridden(one, server)),
+      one.differs !== false &&
+      ((isUnread && kind !== 'file') || kind === 'unmounted-file' || !isOverridden(one, server)),
   );
-  if (lost.length === 0 || isUnread || (kind === 'file' && configFile === null)) return lost;
+  if (!isForRedis || known.length * 2 <= supply.settings.length)
+    return { lost: [], isUndecided: !kind.endsWith('file') && open.length > 0 };
+  // The manifests do not show whether anything sends a CONFIG SET that they mention.
+  const changed = changedAtRunTime(
+    kind === 'unmounted-file' || open.length === 0 ? '' : searchableText(objects),
+  );
+  const lost = open.filter((one) => one.differs && !changed.has(one.name.replace('sentinel ', '')));
   // A hidden start may choose among files by role, or change a few lines. An operator may change any.
   const mayBeLoaded = kind === 'file' && (hasChoice || lost.length * 2 <= last.length);
-  return mayBeLoaded || operatorOwner(server.workload) ? null : lost;
+  const isSure =
+    isUnread ||
+    (kind === 'file' && configFile === null) ||
+    !(mayBeLoaded || operatorOwner(server.workload));
+  return { lost: isSure ? lost : [], isUndecided: open.length > (isSure ? lost.length : 0) };
 }
 
 /** Whether a flag, another file or a script gives the setting another value. */
@@ -113,13 +127,20 @@ function isOverridden({ name, words }: SuppliedSetting, server: Server): boolean
 /** A failover changes replicaof, and Redis lowers maxclients to fit the limit of open files. */
 const changedByServer = /^(replicaof|maxclients|sentinel monitor)$/;
 
-function differs(name: string, words: readonly string[], reported: string): boolean {
+/** Null if the server's value does not tell. */
+function differs(
+  name: string,
+  words: readonly string[],
+  reported: string,
+  isUnread: boolean,
+): boolean | null {
   const supplied = words.join(' ');
   const hidden: readonly string[] = Object.values(secretValues);
-  // A script may fill in a variable or a placeholder.
-  if (changedByServer.test(name) || /[$%{<]/.test(supplied) || hidden.includes(reported))
+  if (changedByServer.test(name) || hidden.includes(reported) || supplied === reported)
     return false;
-  if (supplied === '' || reported === '') return supplied !== reported;
+  // A script that reads the text may fill in a variable or a placeholder, even with nothing.
+  if (/[$%{<]/.test(supplied)) return isUnread && reported === '' ? true : null;
+  if (supplied === '' || reported === '') return true;
   // The server resolves paths, and has its own spelling of fractions and of event classes.
   if (/[./]/.test(supplied) || name === 'notify-keyspace-events') return false;
   // One line gives only a part of a list such as `save`.

@@ -114,6 +114,62 @@ describe('a variable', () => {
     expect(linted({ ...variable(flags), ...parts })).toEqual([]);
   });
 
+  test.each(['s3%cret', 's3$cret'])('with the password %s is never dropped', (password) => {
+    const value = `--requirepass ${password}`;
+    const [unread, hidden] = [compared(variable(value)), compared(variable(value, hiddenStart))];
+    expect(unread.missed).toMatchObject([{ name: 'requirepass' }]);
+    expect(hidden.missed).toBeUndefined();
+    expect(unjudgedSettingsOf([hidden]).join()).toContain('the variable TUNING was not judged');
+    expect(JSON.stringify([unread, hidden, unjudgedSettingsOf([hidden])])).not.toContain('cret');
+    const arrived = compared(variable(value, hiddenStart), { requirepass: '[the password]' });
+    expect([arrived.missed, arrived.undecided]).toEqual([undefined, undefined]);
+  });
+
+  test.each(['--maxmemory $LIMIT', '--appendonly yes --of-a-module 1'])(
+    'with %s is not judged',
+    (value) => {
+      expect(compared(variable(value)).undecided).toEqual(['the variable TUNING']);
+    },
+  );
+
+  test('is not judged where a runbook mentions CONFIG SET, and its other settings are', () => {
+    const text = 'In an emergency: CONFIG SET appendonly no, or CONFIG SET requirepass x';
+    const parts = {
+      ...variable(`--appendonly yes --requirepass tulip ${flags}`),
+      others: [named('ConfigMap', 'runbook', { data: { text } })],
+    };
+    const notesOf = (more: Parts) => lintObjects(objectsWith({ ...parts, ...more })).notes;
+    expect(missed(parts)).toEqual(['TUNING: maxmemory']);
+    expect(compared(parts).undecided).toEqual(['the variable TUNING']);
+    expect(linted(parts)[0]?.message).toContain('on maxmemory from');
+    expect(notesOf({})?.join()).toContain(
+      'appendonly, requirepass from the variable TUNING was not judged',
+    );
+    expect(JSON.stringify([compared(parts), notesOf({})])).not.toContain('tulip');
+    expect(notesOf({ others: [] })).toBeUndefined();
+    expect(notesOf({ annotations: { 'redis-k8s-chaos/lint-ignore': id } })).toBeUndefined();
+  });
+
+  test("of an operator's server is not judged", () => {
+    const objects = objectsWith(variable(flags, hiddenStart)).map((one) => ({
+      ...one,
+      metadata: {
+        ...one.metadata,
+        ownerReferences: [
+          {
+            apiVersion: 'example.com/v1',
+            kind: 'Redis',
+            name: 'redis',
+            uid: 'u',
+            controller: true,
+          },
+        ],
+      },
+    }));
+    const server = withMissedSettings(compared({}), { objects, servers: serversOf(objects) });
+    expect([server.missed, server.undecided]).toEqual([undefined, ['the variable TUNING']]);
+  });
+
   test('of a shared ConfigMap may belong to another program', () => {
     const envFrom = [{ configMapRef: { name: 'env' } }];
     const others = [named('ConfigMap', 'env', { data: { OPTIONS: '--loglevel debug' } })];
