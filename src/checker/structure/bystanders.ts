@@ -57,11 +57,11 @@ export function withBystanders(
     );
     return withUntestedProbes(run, fault, withRisks(finding, risks));
   }
-  const explained = ({ kind, atUs, isUnprobed }: Incident) =>
+  const explained = ({ kind, atUs, isWithoutTimeout }: Incident) =>
     kind === 'gone' ||
     kind === 'unseen' ||
     (kind === 'killed' &&
-      !isUnprobed &&
+      !isWithoutTimeout &&
       [fault.beginUs, atUs - livenessKillUs].some((fromUs) =>
         stalledDuring(processStalls(run), fromUs, atUs),
       ));

@@ -8,7 +8,7 @@ import { diagnose } from '../diagnostics/diagnose.ts';
 import { isConnectFailure, isLoginRefusal } from '../diagnostics/server-log.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { type Deadlines, definiteViolations, failed, type Judgement } from './judgement.ts';
-import { wasStopped } from './pod-trouble.ts';
+import { isKilledForClosedPort, wasStopped } from './pod-trouble.ts';
 import type { ViolationSpan } from './violation-spans.ts';
 
 /** Fails a check that a stall left in doubt, if such an error breaks it beyond the plain deadline. */
@@ -41,7 +41,7 @@ function awaitsFailover({ violations }: ViolationSpan): boolean {
   return kinds.includes('tilt') && kinds.includes('master-flags');
 }
 
-/** The servers' and Sentinels' pods with a container that is down after several errors of its own. */
+/** The servers' and Sentinels' pods with a container that is down after several errors of its own, or for a closed port. */
 function exitingPods({ events }: RunIndex, fault: IndexedFault): readonly string[] {
   const states = during(ofKind(events, 'pod'), fault).map(({ pod }) => pod);
   const afterError = ({ containers }: PodState) =>
@@ -55,7 +55,7 @@ function exitingPods({ events }: RunIndex, fault: IndexedFault): readonly string
       const since = seen.filter((one) => one.name === name && one.restarts > earlier);
       return state !== 'running' && !ready && new Set(since.map((one) => one.restarts)).size > 1;
     });
-    return keepsExiting ? pod.name : [];
+    return keepsExiting || isKilledForClosedPort({ events }, pod) ? pod.name : [];
   });
 }
 

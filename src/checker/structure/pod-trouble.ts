@@ -74,6 +74,43 @@ export function onlyProbeKills(run: Pick<RunIndex, 'events'>, pods: readonly Pod
   return onlyStopped(pods) && pods.every((pod) => crashed(pod) === null || mayBeKilled(pod));
 }
 
+/** A server opens all its ports before its first answer. This covers the kubelet's delay, µs. */
+const answeredUs = 10_000_000;
+
+/**
+ * Whether a liveness probe killed a pod's server for a closed port, after that server had long
+ * answered on its own. No stall closes a port.
+ */
+export function isKilledForClosedPort(
+  { events }: Pick<RunIndex, 'events'>,
+  pod: PodState,
+): boolean {
+  const kills = ofKind(events, 'liveness-restarts').findLast(
+    ({ uid, refused }) => uid === pod.uid && refused,
+  );
+  if (!kills?.refused) return false;
+  const { port, lingerMs } = kills.refused;
+  const views = ofKind(events, 'view').filter(({ view }) => view.pod === pod.name);
+  if (views.some(({ view }) => view.address.endsWith(`:${port}`))) return false;
+  const own = views.filter(({ view, atUs }) => view.uid === pod.uid && atUs <= kills.atUs);
+  const polls = ofKind(events, 'looks').flatMap(({ atUs, looks }) =>
+    looks.flatMap(({ uid, turn, agoUs }) => (uid === pod.uid ? { turn, atUs: atUs - agoUs } : [])),
+  );
+  const instances = Map.groupBy(
+    own.filter(({ view }) => view.server),
+    ({ view }) => view.server?.runId,
+  );
+  return [...instances.values()].some((answers) => {
+    const [first, last] = [answers[0], answers.at(-1)];
+    const lastUs = polls.findLast(({ turn }) => answers.some((one) => one.turn === turn))?.atUs;
+    if (!first || !last || lastUs === undefined) return false;
+    const hasEnded = own
+      .slice(own.indexOf(last) + 1)
+      .some(({ view }) => view.server || view.error === 'ECONNREFUSED');
+    return hasEnded && lastUs - first.atUs >= answeredUs + lingerMs * 1000;
+  });
+}
+
 function exitText(container: ContainerState): string {
   const { lastExit, message, reason, restarts } = container;
   const exit = lastExit ? `; last exit: ${lastExit.reason}, code ${lastExit.exitCode}` : '';

@@ -1,14 +1,14 @@
 import type { Span } from '../../model/duration.ts';
 import { type PodState, restartedContainer } from '../../model/kube/pod.ts';
 import { type EventOf, ofKind, type RunIndex } from '../run-index.ts';
-import { mayHave, wasStopped } from './pod-trouble.ts';
+import { isKilledForClosedPort, mayHave, wasStopped } from './pod-trouble.ts';
 
 /** Something that happened to a server that the fault did not target, or that had recovered. */
 export interface Incident {
   readonly atUs: number;
   readonly text: string;
-  /** For `killed`: the pod has no liveness probe, so no timeout asked for the stop. */
-  readonly isUnprobed?: boolean;
+  /** For `killed`: no timeout asked for the stop; there is no liveness probe, or its port is closed. */
+  readonly isWithoutTimeout?: boolean;
   /** The pod of a restart beside the server. */
   readonly subject?: string;
   /**
@@ -44,10 +44,13 @@ export function restartOf(
   return { atUs, text, ...(wasStopped(exit) ? killOf(run, pod) : { kind: 'crash' }) };
 }
 
-type Kill = Pick<Incident, 'kind' | 'isUnprobed'>;
+type Kill = Pick<Incident, 'kind' | 'isWithoutTimeout'>;
 
 function killOf(run: RunIndex, pod: PodState): Kill {
-  return { kind: 'killed', isUnprobed: !mayHave(run, pod, 'livenessProbe') };
+  return {
+    kind: 'killed',
+    isWithoutTimeout: !mayHave(run, pod, 'livenessProbe') || isKilledForClosedPort(run, pod),
+  };
 }
 
 /**

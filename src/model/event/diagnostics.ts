@@ -12,6 +12,12 @@ interface LivenessRestartsEvent {
   readonly uid: string;
   readonly container: string;
   readonly count: number;
+  /**
+   * Set if a data server's container ended only by this probe, every failed attempt was refused at
+   * one port of the pod itself, and no other program there may open that port. `lingerMs` is how
+   * long the server may have run on after the last attempt.
+   */
+  readonly refused?: { readonly port: number; readonly lingerMs: number };
 }
 
 /** The error lines that a container has repeated since its last such event, without secrets. */

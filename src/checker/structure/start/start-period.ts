@@ -5,12 +5,13 @@ import { formatMs, type Span } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import type { HostDependency } from '../../../model/verdict/host-dependency.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
-import type { WorldState } from '../../../topology/state.ts';
+import { livePods, type WorldState } from '../../../topology/state.ts';
 import { shortened } from '../../evidence.ts';
 import { spansWithin } from '../../guards/coverage.ts';
 import { phaseUs } from '../../phases.ts';
 import { type RunIndex, worldAt } from '../../run-index.ts';
 import { refusedReplicas } from '../lasting-errors.ts';
+import { isKilledForClosedPort } from '../pod-trouble.ts';
 
 /**
  * The share of the time before the fault that must have been lost for the machine to explain a
@@ -73,7 +74,10 @@ export function failure(
 ): Finding {
   const failed = finding('fail', evidence[0] ?? '', evidence, symptoms);
   const start = mostOf({ fromUs, toUs: untilUs }, 'since the set-up was deployed');
-  const isExcusable = mayBeSlow && refusedReplicas(run, null, world).length === 0;
+  const isExcusable =
+    mayBeSlow &&
+    refusedReplicas(run, null, world).length === 0 &&
+    !livePods(world).some((pod) => isKilledForClosedPort(run, pod));
   return isExcusable ? { ...failed, dependsOnHost: [start, ...other] } : failed;
 }
 

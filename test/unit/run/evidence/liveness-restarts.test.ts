@@ -20,7 +20,7 @@ test.each([
   const event = { involvedObject: { uid: 'worker-5d-a' }, reason: 'Killing', message, count: 2 };
   const provider = { list: async () => [event as unknown as KubeObject] };
   const found = await livenessRestarts(
-    { provider, recorder: { events } },
+    { provider, recorder: { events }, setup: { objects: [], selector: null } },
     new AbortController().signal,
   );
   const readTwice = [19e6, 60e6].flatMap((atUs) => found.map((one) => ({ ...one, atUs })));
