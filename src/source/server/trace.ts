@@ -16,6 +16,7 @@ import {
   parseShell,
   podAddress,
   type ShellCommand,
+  substitutionsIn,
   variableMark,
 } from './shell.ts';
 
@@ -411,8 +412,12 @@ function withoutUncalled(steps: readonly Step[]): readonly Step[] {
   if (bodies.size === 1) return steps;
   const called = new Set<string | null>([null]);
   for (const name of called) {
-    for (const { text } of bodies.get(name) ?? []) {
-      for (const word of text.match(/[\w-]+/g) ?? []) if (bodies.has(word)) called.add(word);
+    for (const { text, words, program } of bodies.get(name) ?? []) {
+      // A message or a comment calls nothing, but the value of a variable may be called later.
+      const values = text.split(/\s#/)[0]?.match(/=.*/) ?? [];
+      const own = /^(echo|printf)$/.test(program) ? [] : [...words, ...values];
+      const code = [...own, ...substitutionsIn(text)].join(' ');
+      for (const word of code.match(/[\w-]+/g) ?? []) if (bodies.has(word)) called.add(word);
     }
   }
   return steps.filter(({ within }) => called.has(within));

@@ -20,6 +20,7 @@ const exec = '    exec "$1" /conf/redis.conf';
 const ready =
   '[sh, -c, \'redis-cli info replication | grep -qE "^(role:master|master_link_status:up)"\']';
 const readiness = (script: string) => JSON.stringify(['sh', '-c', script]);
+const tidy = '    tidy() { cli sentinel reset m & }\n';
 const cronJob = '{apiVersion: batch/v1, kind: CronJob, metadata: {name: tidy}}\n---\n';
 
 test.each([
@@ -59,6 +60,8 @@ test.each([
     exec,
     "    sh -c 'redis-server --daemonize yes'\n    tidy",
   ],
+  ['a function with a background job', exec, `${tidy}    tidy\n${exec}`],
+  ['such a function in a variable', exec, `${tidy}    [ -e /a ] && f=tidy\n    $f\n${exec}`],
   ['a CronJob', 'apiVersion: apps/v1', `${cronJob}apiVersion: apps/v1`],
 ])('%s may', (_, from, to) => {
   expect(mayRepair(ghosts.replace(from, () => to))).toBe(true);
@@ -67,6 +70,7 @@ test.each([
 test.each([
   ['a comment', exec, `    # Starts the server (as PID 1) & never returns.\n${exec}`],
   ['an echo', exec, `    echo "(ready) & done &"\n    echo started &\n${exec}`],
+  ['a function that only a message names', exec, `${tidy}    echo no tidy; : # tidy\n${exec}`],
   ['a server in the background', exec, '    "$1" /conf/redis.conf &\n    say started; wait'],
   ['an echo in a probe', ready, readiness('redis-cli ping || echo connection reset')],
   ['a comment in a probe', ready, readiness("echo '$(tidy)' # `reset` or $(replicaof)")],
