@@ -33,8 +33,7 @@ export function withClaims(
 ): Finding {
   if (finding.verdict === 'pass' || !checkTraits[finding.id].excusedByClaims) return finding;
   // No fault explains what was broken before it.
-  if (finding.symptoms?.some((one) => one.kind === 'requests-refused' && one.beforeFault))
-    return finding;
+  if (finding.symptoms?.some((one) => 'beforeFault' in one && one.beforeFault)) return finding;
   const isUnanswered = finding.unanswered && finding.contradiction !== 'sure';
   const isExcused = clears('claim', isUnanswered ? 'unanswered' : reasonOf(finding), {
     faultClass: traitsOf(fault).class,

@@ -47,7 +47,9 @@ export function metricsFinding(run: RunIndex): Finding | null {
     ),
     ...(worst
       ? {
-          symptoms: [{ kind: 'exporter-wrong', up: worst.said.up }] as const,
+          symptoms: [
+            { kind: 'exporter-wrong', up: worst.said.up, beforeFault: worst.isOld },
+          ] as const,
           ...(!worst.isOld && { faultId: worst.said.faultId }),
         }
       : {}),
@@ -126,11 +128,12 @@ function scrapesAfter(
     });
 }
 
-function wasWrongAtFirst({ events, faults: [fault] }: RunIndex, later: Scrape): boolean {
-  const scrape = ofKind(events, 'metrics').find((one) => nameOf(one) === nameOf(later));
-  if (scrape?.stage !== 'before' || scrape.faultId !== fault?.id) return false;
-  const role = fault.before.views.get(scrape.uid)?.server?.replication.role;
-  return role !== undefined && scrape.up === later.up && mismatchOf(scrape, role) !== null;
+function wasWrongAtFirst(run: RunIndex, later: Scrape): boolean {
+  const scrape = ofKind(run.events, 'metrics').find((one) => nameOf(one) === nameOf(later));
+  if (scrape?.stage !== 'before' || scrape.faultId !== run.faults[0]?.id) return false;
+  if (mayBeSlow(run, scrape)) return false;
+  const role = scrape.server?.role;
+  return !!role && scrape.up === later.up && mismatchOf(scrape, role) !== null;
 }
 
 function mismatchOf(scrape: Scrape, role: string): string | null {

@@ -335,6 +335,8 @@ export interface MetricsEvent {
   readonly up: boolean | null;
   /** The role that the exporter reports for its server; null when it reports none. */
   readonly role: string | null;
+  /** The role that the server itself reported; null when it gave none. Old versions did not record it. */
+  readonly server?: { readonly role: string | null };
   /** How many times in a row it was asked and gave this `up`; the last answer counts. */
   readonly asked: number;
   /** The reason when `up` is null. */

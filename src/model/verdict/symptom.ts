@@ -112,6 +112,7 @@ type KeySymptom =
 interface ExporterSymptom {
   readonly kind: 'exporter-wrong';
   readonly up: boolean | null;
+  readonly beforeFault?: boolean;
 }
 
 /** A symptom of an address's plain clients. `stays`: on a kept connection, not on new ones. */

@@ -42,6 +42,7 @@ export async function askExporters(
           faultId,
           stage: when,
           asked,
+          server: { role },
           ...metrics,
         });
         return;

@@ -4,6 +4,7 @@ import { metricsFinding, missingMetrics } from '../../../../src/checker/structur
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import { worldOf } from '../../topology/replication-world.ts';
 import { check, failedChecks, judge } from '../judging.ts';
+import type { ScriptOptions } from '../script.ts';
 import { indexedFault } from '../small-index.ts';
 import { bareIndex, containerOf, podAt } from './bare-index.ts';
 
@@ -14,8 +15,13 @@ import { bareIndex, containerOf, podAt } from './bare-index.ts';
 type Said = Extract<EventBody, { kind: 'metrics' }>;
 
 /** `lagMs`: by how much the host is late all the time. */
-const asked = (change: (said: Said) => Partial<Said> | null, lagMs = 0) =>
+const asked = (
+  change: (said: Said) => Partial<Said> | null,
+  lagMs = 0,
+  options: ScriptOptions = {},
+) =>
   judge({
+    ...options,
     events: (events) => {
       const told = [...events].sort((a, b) => a.atUs - b.atUs);
       return events.flatMap((event): readonly RunEvent[] => {
@@ -25,7 +31,7 @@ const asked = (change: (said: Said) => Partial<Said> | null, lagMs = 0) =>
         const { views } = worldAt(told, atUs);
         const role = views.get(uid)?.server?.replication.role ?? null;
         const own = { pod, uid, faultId, stage, container: 'exporter', asked: 1, up: true, role };
-        const said: Said = { kind: 'metrics', ...own, error: null };
+        const said: Said = { kind: 'metrics', ...own, server: { role }, error: null };
         const changed = change(said);
         return [event, ...(changed === null ? [] : [{ atUs, ...said, ...changed }])];
       });
@@ -63,6 +69,19 @@ describe('metrics', () => {
     expect(metrics(evaluation).faultId).toBeUndefined();
     expect(metrics(evaluation).cause?.id).toBe('exporter-cannot-connect');
   });
+  test.each([
+    [{}, 'fail'],
+    [{ server: undefined }, 'pass'],
+  ])(
+    'that were wrong before an unclaimed fault are excused only in old reports: %o',
+    (old, verdict) => {
+      const wrong = ({ pod }: Said) => (pod === 'redis-4' ? { up: false, role: null, ...old } : {});
+      expect(
+        asked(wrong, 0, { plan: (plan) => ({ ...plan, faults: { ...plan.faults, claims: [] } }) })
+          .verdict,
+      ).toBe(verdict);
+    },
+  );
   test('blame the fault for a new defect beside an old one', () => {
     const evaluation = asked(({ pod, stage }) =>
       pod === 'redis-1' || (pod === 'redis-4' && stage === 'after')
