@@ -213,6 +213,45 @@ export const versionsByDirective: ReadonlyMap<string, readonly string[]> = new M
   ),
 );
 
+/**
+ * The option or value in a directive at which a version exits, with the release that added it.
+ * Lint reports it, and a run refuses a local server that would hide it.
+ */
+export function optionTooNew(
+  version: ServerVersion,
+  { name, words }: { readonly name: string; readonly words: readonly (string | null)[] },
+): { readonly option: string; readonly release: Release } | undefined {
+  // Patch releases of 6.0 got some options of 6.2, but not the one behind this trait.
+  if (!hasTrait(version, 'resolve-hostnames') && name !== 'sentinel resolve-hostnames')
+    return undefined;
+  return [name, ...words.map((word) => `${name} ${word?.toLowerCase()}`)]
+    .flatMap((option) => {
+      const release = releaseByOption.get(option);
+      if (!release || release.orEarlier || knows(version, release)) return [];
+      return mayHaveAdopted(version, option, release) ? [] : { option, release };
+    })
+    .at(0);
+}
+
+/** One family may take an option from the other, which only the answers of real programs show. */
+function mayHaveAdopted({ family, version }: ServerVersion, option: string, of: Release): boolean {
+  const knownBy = versionsByDirective.get(option) ?? [];
+  const minor = `${family} ${version?.split('.', 2).join('.')}`;
+  return minor in directiveTable.versions
+    ? knownBy.includes(minor)
+    : of[family] === undefined && knownBy.some((one) => one.startsWith(family));
+}
+
+const releaseByOption: ReadonlyMap<string, Release> = new Map(
+  releases.flatMap((release) => {
+    const { leftOut, option, telling = [], renamed = {} } = release;
+    const listed = [leftOut, option].flatMap((names) => names?.split(' ') ?? []);
+    return [...listed, ...telling, ...Object.keys(renamed)].map(
+      (name) => [name.replaceAll('|', ' '), release] as const,
+    );
+  }),
+);
+
 export function hasTrait(version: ServerVersion, trait: Trait): boolean {
   return releases.some((release) => release.traits?.includes(trait) && knows(version, release));
 }

@@ -1,14 +1,21 @@
-/** Holds the names of a server's directives against those that its pinned version knows. */
+/** Holds a server's directives against those that its pinned version knows. */
 import { ofModule } from '../../expectations/image-modules.ts';
 import { parseImageName } from '../../kube/image-name.ts';
 import { publicRepository } from '../../kube/original-image.ts';
 import { lineAt } from '../../patch/edits.ts';
 import { redactor } from '../../redact/redact.ts';
-import { directiveTable, releases, versionsByDirective } from '../../redis/versions.ts';
+import {
+  directiveTable,
+  hasTrait,
+  listedUpTo,
+  optionTooNew,
+  releases,
+  versionsByDirective,
+} from '../../redis/versions.ts';
 import { meantDirective } from '../../source/server/directive-names.ts';
 import type { Server } from '../../source/server/server.ts';
 import { canonical, type Directive } from '../../source/server/settings.ts';
-import { imageVersionOf, surelyHas } from '../../source/server/version.ts';
+import { imageVersionOf, isAtLeast, surelyHas } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
 
 interface Unknown extends Pick<Directive, 'name' | 'origin'> {
@@ -42,6 +49,43 @@ function arrives(server: Server, { name, isVerbatim }: Directive): boolean {
 
 /** The directives at which the pinned version exits, with the sure ones first. */
 function unknownDirectives(server: Server): readonly Unknown[] {
+  const [listed, asked] = [laterOptions(server), unknownNames(server)];
+  return [...listed, ...asked.filter(({ name }) => !listed.some((one) => one.name === name))].sort(
+    (a, b) => Number(b.isSure) - Number(a.isSure),
+  );
+}
+
+/** The options and values that even the newest release behind the tag lacks. */
+function laterOptions(server: Server): readonly Unknown[] {
+  const image = imageVersionOf(server);
+  if (!image || !publicRepository(String(server.container.spec.image))) return [];
+  const { family, newest, name: title } = image;
+  const [major = 0, minor = 0] = listedUpTo[family].split('.').map(Number);
+  // What a release after the listed ones knows is open.
+  if (!isAtLeast([major, minor], newest)) return [];
+  const version = { family, version: newest.filter(Number.isFinite).join('.') };
+  const ignoresNames =
+    hasTrait(version, 'keeps-unknown-options') &&
+    (server.kind === 'sentinel' || server.setting('loadmodule').state !== 'default');
+  return server.settings.directives.flatMap((directive) => {
+    const { name, origin } = directive;
+    const found = optionTooNew(version, directive);
+    if (!found || backported.includes(name) || !arrives(server, directive)) return [];
+    const isForSentinel = name.startsWith('sentinel ');
+    if (isForSentinel ? server.kind === 'data' : ignoresNames && found.option === name) return [];
+    const since = found.release[family];
+    return {
+      name: found.option,
+      origin,
+      title,
+      later: since && `${family} ${since}`,
+      isSure: true,
+    };
+  });
+}
+
+/** The names that a real program of the pinned version refused. */
+function unknownNames(server: Server): readonly Unknown[] {
   const reference = String(server.container.spec.image);
   const image = imageVersionOf(server);
   // The tag of somebody's own image may be no version of the server, and `7` floats.
@@ -57,51 +101,48 @@ function unknownDirectives(server: Server): readonly Unknown[] {
     server.kind === 'sentinel'
       ? asked.sentinelIgnoresUnknown
       : hasModules && server.setting('loadmodule').state !== 'default';
-  return server.settings.directives
-    .flatMap((directive, at, directives) => {
-      const { name, words, origin } = directive;
-      const isForSentinel = name.startsWith('sentinel ');
-      // No version splits `--appendonly=yes`. Only the name is shown, because the value may be secret.
-      const joined = /^([\w-]+)=/.exec(name)?.[1];
-      if (joined && spellings.has(canonical(joined)) && !takesAny && arrives(server, directive))
-        return { name: `${joined}=`, origin, title: image.name, later: undefined, isSure: true };
-      // A lone word may be a placeholder, or the rest of a password.
-      if (words.length === 0 || !/^(sentinel )?[a-z][\w-]*$/.test(name)) return [];
-      // misspelt-directive has the better message.
-      if (meantDirective(name) || (hasModules && ofModule.test(name))) return [];
-      if (isForSentinel ? server.kind === 'data' : takesAny) return [];
-      // A version may know only one of a directive's synonyms.
-      const all = spellings.get(name) ?? [];
-      const line = ` ${lineAt(origin)
-        ?.toLowerCase()
-        .replaceAll(/^\W+|--/g, ' ')} `;
-      const written = all.find((one) => line.includes(` ${one} `));
-      const known = (written ? [written] : all).flatMap(
-        (one) => versionsByDirective.get(one) ?? [],
-      );
-      if (known.includes(version) || (mayBeNewer && backported.includes(name))) return [];
-      const later = known.find(
-        (one) =>
-          one.startsWith(image.family) && one.localeCompare(version, 'en', { numeric: true }) > 0,
-      );
-      const found = {
-        name: written ?? name,
-        origin,
-        title: image.name,
-        later,
-        isSure: !(mayBeNewer && later),
-        mayBeSecret: all.length === 0 && followsSecret(directives.slice(0, at)),
-      };
-      return arrives(server, directive) ? found : [];
-    })
-    .sort((a, b) => Number(b.isSure) - Number(a.isSure));
+  return server.settings.directives.flatMap((directive, at, directives) => {
+    const { name, words, origin } = directive;
+    const isForSentinel = name.startsWith('sentinel ');
+    // No version splits `--appendonly=yes`. Only the name is shown, because the value may be secret.
+    const joined = /^([\w-]+)=/.exec(name)?.[1];
+    if (joined && spellings.has(canonical(joined)) && !takesAny && arrives(server, directive))
+      return { name: `${joined}=`, origin, title: image.name, later: undefined, isSure: true };
+    // A lone word may be a placeholder, or the rest of a password.
+    if (words.length === 0 || !/^(sentinel )?[a-z][\w-]*$/.test(name)) return [];
+    // misspelt-directive has the better message.
+    if (meantDirective(name) || (hasModules && ofModule.test(name))) return [];
+    if (isForSentinel ? server.kind === 'data' : takesAny) return [];
+    // A version may know only one of a directive's synonyms.
+    const all = spellings.get(name) ?? [];
+    const line = ` ${lineAt(origin)
+      ?.toLowerCase()
+      .replaceAll(/^\W+|--/g, ' ')} `;
+    const written = all.find((one) => line.includes(` ${one} `));
+    const known = (written ? [written] : all).flatMap((one) => versionsByDirective.get(one) ?? []);
+    if (known.includes(version) || (mayBeNewer && backported.includes(name))) return [];
+    const later = known.find(
+      (one) =>
+        one.startsWith(image.family) && one.localeCompare(version, 'en', { numeric: true }) > 0,
+    );
+    const found = {
+      name: written ?? name,
+      origin,
+      title: image.name,
+      later,
+      isSure: !(mayBeNewer && later),
+      mayBeSecret: all.length === 0 && followsSecret(directives.slice(0, at)),
+    };
+    return arrives(server, directive) ? found : [];
+  });
 }
 
 export const unknownDirectiveRule: LintRule = {
   id: 'unknown-directive',
-  description: "the version that the image's tag pins does not know a directive",
+  description: "the version that the image's tag pins does not know a directive or its value",
   severity: {
-    errorWhen: 'no newer patch release can have taken the directive from a later version',
+    errorWhen:
+      'the release that added the directive is known, or no newer patch release can have it',
     isError: (server, previous) => firstUnknown(server, previous)?.isSure === true,
   },
   fix: { summary: 'Remove the directive, correct its name, or use a version that knows it' },

@@ -12,11 +12,7 @@ import {
   missingProgram,
   serverFile,
 } from '../../provider/embedded/agent/image/programs.ts';
-import {
-  lackedOptions,
-  type StandIn,
-  surplusOptions,
-} from '../../provider/embedded/agent/image/refusals.ts';
+import { lackedOptions, type StandIn } from '../../provider/embedded/agent/image/refusals.ts';
 import {
   optionTest,
   tooOldText,
@@ -29,6 +25,7 @@ import {
   refuseImageScripts,
   whyNoStandIn,
 } from '../../provider/embedded/image-scripts.ts';
+import { knows, optionTooNew } from '../../redis/versions.ts';
 import { operatorsIn } from '../parts/operators.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { awaitedKinds } from '../scheduling/planned-pods.ts';
@@ -111,10 +108,11 @@ export async function versionObstacle(declared: readonly KubeObject[]): Promise<
 /** The first option at which a server's image would exit, while the local server would start. */
 export async function hiddenRefusal(declared: readonly KubeObject[]): Promise<string | null> {
   for await (const { called, standIn, directives } of localServers(forEmbedded(declared).objects)) {
-    const option = firstGiven(
-      surplusOptions(standIn),
-      directives.filter(({ isVerbatim }) => isVerbatim),
-    );
+    const { named, local } = standIn;
+    const option = directives
+      .filter(({ isVerbatim }) => isVerbatim)
+      .flatMap((directive) => optionTooNew(named, directive) ?? [])
+      .find(({ release }) => local.version !== null && knows(local, release))?.option;
     if (option !== undefined)
       return `${called}, which takes the option ${option} that the image's version lacks; remove the option, or run with --provider kind`;
   }

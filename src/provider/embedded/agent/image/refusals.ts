@@ -65,21 +65,6 @@ export function lackedOptions(standIn: StandIn): readonly string[] {
   return younger(standIn, 'option').filter((name) => !leftOut.includes(name) && !(name in renamed));
 }
 
-/** The options that the local server takes, although the named version would exit at them. */
-export function surplusOptions(standIn: StandIn): readonly string[] {
-  const { named, local } = standIn;
-  // Patch releases of 6.0 got some options of 6.2.
-  if (!knows(named, { redis: '6.2', valkey: '7.2' }))
-    return isStricterIn(standIn, 'resolve-hostnames') ? ['sentinel resolve-hostnames'] : [];
-  const undated = namesIn(
-    releases.filter(({ orEarlier }) => orEarlier),
-    'option',
-  );
-  return younger({ named: local, local: named, chosen: false }, 'option').filter(
-    (name) => local.version !== null && !undated.includes(name),
-  );
-}
-
 /** The beginnings of commands that the named version takes and the local server refuses. */
 export function youngerCommands(standIn: StandIn): readonly string[] {
   const settable = younger(standIn, 'option').filter((name) => !name.startsWith('sentinel '));
