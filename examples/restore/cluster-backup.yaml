@@ -75,6 +75,7 @@ spec:
             - {name: data, mountPath: /data}
             - {name: scripts, mountPath: /scripts}
             - {name: backup, mountPath: /backup}
+          resources: {requests: {memory: 64Mi}}
       volumes:
         - {name: scripts, configMap: {name: redis}}
         - {name: backup, persistentVolumeClaim: {claimName: backup}}

@@ -63,6 +63,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
           volumeMounts: [{name: data, mountPath: /data}]
+          resources: {requests: {memory: 64Mi}}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}

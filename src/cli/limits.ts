@@ -139,8 +139,14 @@ export const ruleLimits: LimitsById<string> = {
     'The rule needs the whole start in the manifests, and knows only common directives. It leaves Sentinels, values from a Secret, and a file beside the loaded one to a run.',
   ],
   'unknown-directive': [
-    `The rule needs the official image or Bitnami's, with a tag that pins one of these versions: ${Object.keys(directiveTable.versions).join(', ')}.`,
-    "It judges names, not values. It skips a module's options, a word without a value, a `sentinel` line in a data server's file, and a line that a script may change or leave out.",
+    `The rule needs the official image or Bitnami's. To judge every name, it needs a tag that pins one of these versions: ${Object.keys(directiveTable.versions).join(', ')}.`,
+    "Of values, it knows only the choices that a later release added, such as `shutdown-on-sigterm failover`. It skips a module's options, a word without a value, a `sentinel` line in a data server's file, and a line that a script may change or leave out.",
+  ],
+  'no-memory-request': [
+    'The rule cannot see a webhook, or a LimitRange outside the manifests. `lint --live` takes the requests of the running pods.',
+  ],
+  'monitored-name-unknown': [
+    'The rule needs the name in a `sentinel monitor` line that no script rewrites. It skips pods with their own DNS search domains, and namespaces with the resource of a Redis operator.',
   ],
   'claim-not-writable': [
     'Only a real storage class confirms it, because any user may write to a claim on kind and embedded.',

@@ -11,6 +11,7 @@ import { clientAddressRules } from './rules/client-address.ts';
 import { clientLoginRules } from './rules/client-login.ts';
 import { clusterRules } from './rules/cluster.ts';
 import { crashRule } from './rules/crash.ts';
+import { blockedDrainRule, memoryRequestRule } from './rules/eviction.ts';
 import { handoverRules } from './rules/handover.ts';
 import { imageRules } from './rules/images.ts';
 import { lifecycleRules } from './rules/lifecycle.ts';
@@ -19,7 +20,7 @@ import { misplacedValueRule } from './rules/misplaced-values.ts';
 import { podIdentityRules } from './rules/pod-identity.ts';
 import { quotaRule } from './rules/quota.ts';
 import { readinessRules } from './rules/readiness.ts';
-import { refusedConfigRules } from './rules/refused-config.ts';
+import { monitoredNameRule, refusedConfigRules } from './rules/refused-config.ts';
 import { releaseRules } from './rules/release.ts';
 import { resourceRules } from './rules/resources.ts';
 import { routingRules } from './rules/routing.ts';
@@ -56,6 +57,9 @@ export const serverRules: readonly LintRule[] = [
   ...podIdentityRules,
   crashRule,
   noEffectRule,
+  memoryRequestRule,
+  blockedDrainRule,
+  monitoredNameRule,
   ...upgradeRules,
 ];
 
@@ -70,6 +74,10 @@ export const lintRules: readonly (
   | LiveRule
   | typeof misplacedValueRule
 )[] = [...serverRules, misplacedValueRule, ...clientRules, ...releaseRules, ...liveRules];
+
+export function isAdvisory({ id }: LintFinding): boolean {
+  return serverRules.some((rule) => rule.id === id && rule.isAdvisory);
+}
 
 export function isOfClient({ id }: LintFinding): boolean {
   return clientRules.some((rule) => rule.id === id);

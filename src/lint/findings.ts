@@ -107,6 +107,9 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       const isCommand = path === server.container.argv[0]?.origin.path && !line;
       const at = isCommand ? placeOf(object, path.slice(0, -1)) : placeOf(object, path, line);
       const place = { ...at, ...locate?.(origin) };
+      const old = predecessors.get(server);
+      const isOld =
+        problem.isOld ?? (rule.isAdvisory && old && check(old, undefined, previousRest?.leftOut));
       const finding = {
         id,
         severity,
@@ -114,7 +117,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
         message,
         fix: { ...fix, place },
         confirm: `${runCommand} ${confirm}`,
-        ...(context.hasBase && problem.isOld && { isNew: false }),
+        ...(context.hasBase && isOld && { isNew: false }),
       };
       if (proposal?.correction.goals?.length)
         onFinding?.(finding, { fix: finding.fix, proposals, hasOwnSnippet: 'snippet' in problem });

@@ -13,7 +13,7 @@ import type { Proposal } from '../remedy/remedy.ts';
 import type { BriefFacts } from '../report/brief.ts';
 import type { Source } from '../source/source.ts';
 import { onlyForKeptData } from './allowed-loss.ts';
-import { isComparison } from './catalogue.ts';
+import { isAdvisory, isComparison } from './catalogue.ts';
 import { comparisonContext, type LintContext, lintObjects } from './findings.ts';
 import { lintSettings } from './reported.ts';
 import type { LintFinding } from './result.ts';
@@ -46,7 +46,7 @@ export function findingKeys(
 ): ReadonlySet<string> {
   const { findings, servers } = lintObjects(objects, context);
   // A crash lost the same writes before a patch added the replicas.
-  const counted = findings.filter(({ id }) => id !== crashRuleId);
+  const counted = findings.filter((one) => one.id !== crashRuleId && !isAdvisory(one));
   const ids = [
     // A cluster that loses nodes.conf cannot regroup either, so keeping the file only uncovers that.
     ...counted.flatMap(({ id }) =>

@@ -41,7 +41,7 @@ export function lintSettings(
     return serverRules.flatMap((rule): ProposedFinding[] => {
       const { id, of, check } = rule;
       const applies = of === 'both' || of === declared.kind;
-      if (!(isOwned || isRunRule(id)) || !applies) return [];
+      if (!(isOwned || isRunRule(id)) || !applies || rule.isAdvisory) return [];
       // The servers confirm what lint only infers.
       const isLinted = !isOwned && isSettingRule(id) && !declared.settings.isInferred;
       if (isLinted && check(declared) !== null) return [];

@@ -13,7 +13,7 @@ export interface LintFinding {
   readonly fix: Fix & { readonly place: Place };
   /** The command that would show the effect in a running set-up. */
   readonly confirm: string;
-  /** For a client or a directive's name, in a comparison: whether the first release lacks it. */
+  /** For a client, a directive or an advisory rule, in a comparison: whether the first release lacks it. */
   readonly isNew?: boolean;
 }
 

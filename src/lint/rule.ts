@@ -33,6 +33,11 @@ export interface LintRule {
   readonly id: string;
   /** `error` only where the set-up surely cannot start or fails a default run. */
   readonly severity: Severity | ConditionalSeverity;
+  /**
+   * The finding stops nothing that works: it fails no run, undoes no correction of `fix`, and blocks
+   * only the change that introduces it.
+   */
+  readonly isAdvisory?: true;
   /** What the rule finds, in one line. */
   readonly description: string;
   readonly fix: GeneralFix;

@@ -194,6 +194,16 @@ export function isOnlyReplica(server: Subject): boolean {
   return server.setting('replicaof').state === 'set' && server.sentinels.length === 0;
 }
 
+/** The objects of a server's namespace, including those that `--only-redis` left out. */
+export function objectsAround(
+  { namespace, workload }: Subject,
+  leftOut: readonly KubeObject[] = [],
+): readonly KubeObject[] {
+  const own = workload.metadata.namespace;
+  const beside = leftOut.filter(({ metadata }) => !own || (metadata.namespace || own) === own);
+  return beside.length === 0 ? namespace.objects : [...namespace.objects, ...beside];
+}
+
 export function hasSeveralPods({ replicas }: Server): boolean {
   return replicas !== null && replicas > 1;
 }

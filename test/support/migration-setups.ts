@@ -41,6 +41,7 @@ export function singleServer({
         env: [{ name: 'PASS', valueFrom: { secretKeyRef: { name: 'kv', key: 'password' } } }],
         ports: [{ containerPort: 6379 }],
         readinessProbe: { tcpSocket: { port: 6379 }, periodSeconds: 1 },
+        resources: { requests: { memory: '64Mi' } },
         volumeMounts: [
           { name: 'conf', mountPath: '/conf' },
           ...(volume ? [{ name: 'data', mountPath: '/data' }] : []),

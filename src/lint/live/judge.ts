@@ -3,7 +3,9 @@
 import { ignoreEntries } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { isRolling, operatorOwner } from '../../kube/owned-workloads.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
 import { podSpecOf } from '../../kube/resolved/objects.ts';
+import { quantityOf } from '../../kube/validation/quantity.ts';
 import type { LiveRequest } from '../../live/read/read-cluster.ts';
 import type { DataState, LiveCluster, LiveNamespace, LiveRedis } from '../../live/reading.ts';
 import { sum } from '../../model/collections.ts';
@@ -24,13 +26,15 @@ import {
   type LiveRow,
 } from '../result.ts';
 import type { Neighbours } from '../rule.ts';
+import { memoryRequestOf, memoryRequestRule } from '../rules/eviction.ts';
 import { type Subject, subjectsOf } from '../subject.ts';
 import { lintWithFixes } from '../with-fixes.ts';
 import { withoutSecrets } from '../without-secrets.ts';
 import { unjudgedAddresses } from './addresses.ts';
 import { failoverOf } from './failover.ts';
+import { writeDoubt, writeRefusal } from './refusals.ts';
 import { liveRules, unreadRule } from './rules.ts';
-import { layoutName, serverLabel } from './state.ts';
+import { hasElections, isMaster, layoutName, serverLabel, serversOf } from './state.ts';
 
 const maxClauses = 6;
 const rehearsal = 'redis-k8s-chaos run PLAN.yaml';
@@ -173,6 +177,11 @@ function unreadParts(redis: LiveRedis): readonly string[] {
         ? `the clients of ${serverLabel(server)} are not listed: ${server.connections}`
         : [],
     ),
+    // With elections, such a doubt is part of the answer.
+    ...(hasElections(redis) ? [] : servers.filter(isMaster))
+      .filter((master) => writeRefusal(master) === null)
+      .flatMap((master) => writeDoubt(master) ?? [])
+      .map((doubt) => `the path of a write is not judged: ${doubt}`),
     names && `without CONFIG GET, masterauth and most settings of ${names} were not read${fence}`,
     addresses && `clients are sent to ${addresses} outside the pods, which only a client can try`,
   ].filter(Boolean);
@@ -209,6 +218,7 @@ async function lintDeclared(
   });
   // Flags with --only are those of a suite.
   const findings = [...result.findings, ...reported]
+    .filter(({ id, fix }) => id !== memoryRequestRule.id || !gotRequests(read, fix.place.object))
     .map((one) => forOwner(one, objects))
     .map((one) =>
       one.confirm.includes(' --only ')
@@ -227,6 +237,21 @@ async function lintDeclared(
     return { ...server, settingsHidden: server.settingsHidden && !isTold };
   });
   return { ...result, servers, findings, declared: subjectsOf(objects) };
+}
+
+/** LimitRanges and webhooks are not read, but a workload's pods show the requests that they set. */
+function gotRequests({ redises, exported }: LiveNamespace, workload: string): boolean {
+  const pods = Map.groupBy(exported, objectName);
+  const requests = redises
+    .flatMap((redis) => serversOf(redis, 'data'))
+    .filter((server) => objectName(server.workload) === workload)
+    .flatMap(({ pod, container }) =>
+      (pods.get(`Pod ${pod.name}`) ?? [])
+        .flatMap((object) => containersIn(object))
+        .filter(({ name }) => name === container)
+        .map(({ spec }) => quantityOf(memoryRequestOf(spec))),
+    );
+  return requests.length > 0 && requests.every(Boolean);
 }
 
 /** A made-up binding. Roles are not read, and lint would take an unbound account to have no rights. */

@@ -19,6 +19,22 @@ function tookWrites(state: DataState): boolean {
   return growthOf(state, 'rdb_changes_since_last_save') > 0;
 }
 
+/** How long eviction has failed to make room. Redis has this field since 7.0. */
+const exceededTime = 'current_eviction_exceeded_time';
+
+function staysOverMaxmemory({ first, second, settings }: DataState): boolean {
+  return [first, second].every(
+    (info) =>
+      Number(info.get('used_memory')) - Number(info.get('mem_not_counted_for_evict')) >
+      (Number(settings.maxmemory) || Infinity),
+  );
+}
+
+/** The most calls that a subcommand may have had. Before Redis 7, a command's are counted together. */
+function maxCallsOf({ calls }: DataState, command: string, subcommand: string): number {
+  return calls.get(`${command}|${subcommand}`) ?? calls.get(command) ?? 0;
+}
+
 /** Why the server refuses writes as a master, or would after its promotion. */
 export function writeRefusal({ state }: LiveServer): string | null {
   if (!state) return null;
@@ -35,14 +51,8 @@ export function writeRefusal({ state }: LiveServer): string | null {
     return 'it cannot write to its disk (MISCONF)';
   const cannotEvict = (info: Info): boolean =>
     info.get('maxmemory_policy') === 'noeviction' ||
-    (Number(info.get('current_eviction_exceeded_time')) > 0 &&
-      growthOf(state, 'evicted_keys') === 0);
-  const isFull = lasts(
-    (info) =>
-      cannotEvict(info) &&
-      Number(info.get('used_memory')) - Number(info.get('mem_not_counted_for_evict')) >
-        (Number(settings.maxmemory) || Infinity),
-  );
+    (Number(info.get(exceededTime)) > 0 && growthOf(state, 'evicted_keys') === 0);
+  const isFull = staysOverMaxmemory(state) && lasts(cannotEvict);
   if (isFull || newErrors(state, 'OOM') > 0) return 'it is over maxmemory (OOM)';
   const isFenced = lasts(
     (info) =>
@@ -63,14 +73,22 @@ export function writeDoubt({ pod, state, declaredFence }: LiveServer): string | 
   if (!state || tookWrites(state)) return null;
   const { second, calls, heldClients, isWatched } = state;
   const idle = `${pod.name} took no write during the reading`;
+  const mayBeFull =
+    !second.has(exceededTime) && staysOverMaxmemory(state) && growthOf(state, 'evicted_keys') === 0;
+  if (mayBeFull)
+    return `${idle}, is over maxmemory, and its version does not tell whether it can still evict a key; a write decides`;
   // Sentinels publish every 2 s, so a pause would hold their connections.
   const mayBePaused =
     !isWatched &&
     !second.has('paused_actions') &&
-    (calls.get('client|pause') ?? 0) > (calls.get('client|unpause') ?? 0);
+    maxCallsOf(state, 'client', 'pause') > (calls.get('client|unpause') ?? 0);
+  if (mayBePaused && !calls.has('client|pause'))
+    return `${idle}, and its version does not tell whether it has had a CLIENT PAUSE; a write decides`;
   if (mayBePaused || heldClients[1] > 0)
     return `${idle}, and does not tell whether a CLIENT PAUSE still lasts; a write decides`;
-  const isAsDeclared = !calls.has('config|set') && !calls.has('config|resetstat');
+  const isAsDeclared = ['set', 'resetstat'].every(
+    (name) => maxCallsOf(state, 'config', name) === 0,
+  );
   const isFenceMet =
     isAsDeclared && Number(declaredFence) <= Number(second.get('min_slaves_good_slaves'));
   return hasUnreadFence(state) && !isFenceMet

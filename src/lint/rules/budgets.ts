@@ -2,6 +2,7 @@
 
 import { stringify } from 'yaml';
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import type { Origin } from '../../kube/resolved/origin.ts';
 import { cachedByObject, groupByEach } from '../../model/collections.ts';
 import { asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -101,7 +102,7 @@ const copiesByServer = cachedByObject((namespace: Namespace) => {
   return new Map(all.map((copies) => [copies.servers[0], copies]));
 });
 
-function budgetsOf({ selectedBy, labels }: Subject): readonly KubeObject[] {
+export function budgetsOf({ selectedBy, labels }: Subject): readonly KubeObject[] {
   return selectedBy.filter(
     ({ kind, spec }) =>
       kind === 'PodDisruptionBudget' && matchesSelector(asMap(spec).selector, labels),
@@ -109,7 +110,7 @@ function budgetsOf({ selectedBy, labels }: Subject): readonly KubeObject[] {
 }
 
 /** How many healthy pods a budget allows to be evicted. Both percentages are rounded up. */
-function allowedBy({ spec }: KubeObject, pods: number): number {
+export function allowedBy({ spec }: KubeObject, pods: number): number {
   const { maxUnavailable, minAvailable } = asMap(spec);
   const count = (value: unknown) =>
     String(value).endsWith('%')
@@ -186,9 +187,14 @@ function oneBudget(
   return { correction: { goals } };
 }
 
-function namesOf(budgets: readonly KubeObject[]): string {
+export function namesOf(budgets: readonly KubeObject[]): string {
   const names = budgets.map(({ metadata }) => metadata.name).join(' and ');
   return `PodDisruptionBudget${budgets.length > 1 ? 's' : ''} ${names}`;
+}
+
+export function limitOrigin(budget: KubeObject): Origin {
+  const field = 'maxUnavailable' in asMap(budget.spec) ? 'maxUnavailable' : 'minAvailable';
+  return { object: budget, path: ['spec', field] };
 }
 
 export const budgetRules: readonly LintRule[] = [
@@ -215,9 +221,8 @@ export const budgetRules: readonly LintRule[] = [
       const found = copies && copies.shardPods > 1 ? evictable(copies.servers) : null;
       const [budget] = found?.budgets ?? [];
       if (!copies || !found || !budget || !(found.pods >= copies.shardPods)) return null;
-      const field = 'maxUnavailable' in asMap(budget.spec) ? 'maxUnavailable' : 'minAvailable';
       return {
-        origin: { object: budget, path: ['spec', field] },
+        origin: limitOrigin(budget),
         message: `with the ${namesOf(found.budgets)}, ${found.pods} of the ${podsOf(copies.servers)} servers may be evicted at once, so a drain may take a master together with all its replicas`,
         ...oneBudget(copies, found.budgets, server.namespace),
       };

@@ -1,16 +1,23 @@
 /** Configurations at which a server exits. Redis 6.2, 7.0 and 8.8 and Valkey 9.1 were asked. */
 import { isIP } from 'node:net';
+import { operatorOwner } from '../../kube/owned-workloads.ts';
+import { isCustomResource } from '../../kube/scope.ts';
+import { asList, asMap } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redisConf, type Snippet, sentinelConf } from '../../model/verdict/fix.ts';
 import { lineAt } from '../../patch/edits.ts';
 import { versionsByDirective } from '../../redis/versions.ts';
 import { type LineGoal, refTo } from '../../remedy/goal.ts';
 import * as remedies from '../../remedy/remedies.ts';
+import { declaredPodNames } from '../../source/parts/declared-pods.ts';
+import { redisWord } from '../../source/select/object-facts.ts';
 import { isConfigReadOnly } from '../../source/server/mistakes.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
 import { canonical, type Directive, wordsOf } from '../../source/server/settings.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
 import { surelyHas } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
+import { objectsAround } from '../subject.ts';
 import { unknownDirectiveRule } from './unknown-directive.ts';
 
 /** Whether the server gets a directive as we read it: no program rewrites the text on its way. */
@@ -85,6 +92,67 @@ function commentAbove({ name, origin }: Directive, index: number): LineGoal | nu
 function isHostName(word: string | null | undefined): boolean {
   return typeof word === 'string' && /^[a-z\d][a-z\d.-]*$/i.test(word) && isIP(word) === 0;
 }
+
+/** Whether all of a Sentinel's pods may resolve a name without a dot, although no Service has it. */
+function resolvesWithoutService(
+  { container, workload, replicas, inPod }: Server,
+  host: string,
+): boolean {
+  const { hostname, hostAliases, hostNetwork, dnsPolicy, dnsConfig } = container.pod;
+  const { name } = workload.metadata;
+  // A pod knows its own host name, and not those of the StatefulSet's other pods.
+  const ownNames: Readonly<Record<string, unknown>> = {
+    StatefulSet: replicas === 1 && declaredPodNames(workload)[0],
+    Pod: hostname ?? name,
+  };
+  const aliases = asList(hostAliases).flatMap((alias) => asList(asMap(alias).hostnames));
+  const hasOtherDns =
+    asList(asMap(dnsConfig).searches).length > 0 ||
+    /^(None|Default)$/.test(String(dnsPolicy)) ||
+    hostNetwork === true;
+  return (
+    ['localhost', ownNames[workload.kind] ?? hostname, ...aliases].includes(host) ||
+    hasOtherDns ||
+    inPod.text.includes('/etc/hosts')
+  );
+}
+
+/** An operator's Services are in no manifest. */
+function mayProvide(object: KubeObject, host: string): boolean {
+  const { kind, metadata } = object;
+  if (kind === 'Service') return metadata.name === host;
+  return isCustomResource(object) && (redisWord.test(kind) || metadata.name === host);
+}
+
+export const monitoredNameRule: LintRule = {
+  id: 'monitored-name-unknown',
+  description: 'a Sentinel monitors a name without a dot that no Service of its namespace has',
+  severity: 'warning',
+  isAdvisory: true,
+  fix: {
+    summary:
+      "Monitor the first master as POD.SERVICE, with its StatefulSet's headless Service, or add the missing Service",
+  },
+  confirm: '--fault noop',
+  of: 'sentinel',
+  check(server, _, leftOut) {
+    if (server.replicas === 0 || operatorOwner(server.workload)) return null;
+    for (const directive of server.settings.directives) {
+      const { name, words, origin } = directive;
+      const host = words[1]?.toLowerCase() ?? '';
+      // A Service's name is a DNS label that begins with a letter.
+      if (name !== 'sentinel monitor' || !/^[a-z][a-z\d-]*$/.test(host)) continue;
+      if (!isAsRead(server, directive) || resolvesWithoutService(server, host)) continue;
+      if (objectsAround(server, leftOut).some((one) => mayProvide(one, host))) continue;
+      const shown = origin.object.kind === 'Secret' ? 'a host' : `the host ${host}`;
+      return {
+        origin,
+        message: `the Sentinel monitors ${shown}, for which these manifests have no Service in its namespace: a Sentinel that cannot resolve the name finds no master`,
+      };
+    }
+    return null;
+  },
+};
 
 export const refusedConfigRules: readonly LintRule[] = [
   unknownDirectiveRule,

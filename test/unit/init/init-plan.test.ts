@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { isAdvisory } from '../../../src/lint/catalogue.ts';
 import { lint } from '../../../src/lint/lint.ts';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
 import { object, service, workload } from '../cli/searched-repository.ts';
@@ -179,7 +180,9 @@ test('lint warns of the loss that init foretells, unless the plan accepts it', a
   const { root, written } = repository({ 'k8s/store.yaml': store() });
   expect((await written()).output).toContain('the run will fail for lost data');
   const findings = async (more: object) =>
-    (await lint(null, { values: { manifests: join(root, 'k8s'), ...more }, origins: {} })).findings;
+    (
+      await lint(null, { values: { manifests: join(root, 'k8s'), ...more }, origins: {} })
+    ).findings.filter((one) => !isAdvisory(one));
   expect(await findings({})).toMatchObject([
     { id: 'only-server-without-claim', severity: 'warning' },
   ]);

@@ -97,6 +97,12 @@ export function manifestText(parts: Parts): string {
     .join('---\n');
 }
 
+/** The manifests of a server with a memory request, for tests that list every finding. */
+export function requestingText(parts: Parts): string {
+  const resources = { requests: { memory: '64Mi' } };
+  return manifestText({ ...parts, container: { resources, ...parts.container } });
+}
+
 export function objectsWith(parts: Parts): KubeObject[] {
   return parseManifests(manifestText(parts), 'redis.yaml');
 }

@@ -11,12 +11,12 @@ import { sarifOf } from '../../../src/lint/sarif.ts';
 import { lintText } from '../../../src/lint/text.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import { type FakeRunner, openRunner } from '../action/runner.ts';
-import { manifestText } from './build.ts';
+import { requestingText } from './build.ts';
 
 /** Goal: every source of `run` can be linted, and each output says where to change what. */
 
 const { signal } = new AbortController();
-const wrong = manifestText({ conf: ['port 6379', 'appendonly no', 'save ""'] });
+const wrong = requestingText({ conf: ['port 6379', 'appendonly no', 'save ""'] });
 const line = wrong.split('\n').indexOf('    appendonly no') + 1;
 
 let runner: FakeRunner;
@@ -83,7 +83,7 @@ test('a warning has three lines, and its snippet only with --verbose', async () 
 
 test('--fail-on warning exits with 1 only for a finding that is not suppressed', async () => {
   const annotations = { 'redis-k8s-chaos/lint-ignore': 'persistence-off' };
-  const ignored = write('ignored.yaml', manifestText({ conf: ['save ""'], annotations }));
+  const ignored = write('ignored.yaml', requestingText({ conf: ['save ""'], annotations }));
   expect(await lint('--manifests', file, '--fail-on', 'warning')).toBe(1);
   expect(await lint('--manifests', ignored, '--fail-on', 'warning')).toBe(0);
   expect(runner.log()).toContain('0 warnings in 1 Redis workload, 1 suppressed');
@@ -92,7 +92,7 @@ test('--fail-on warning exits with 1 only for a finding that is not suppressed',
 test('a note names a server whose settings are hidden', async () => {
   await lint(
     '--manifests',
-    write('hidden.yaml', manifestText({ conf: ['include /etc/other.conf'] })),
+    write('hidden.yaml', requestingText({ conf: ['include /etc/other.conf'] })),
   );
   expect(runner.log()).toMatch(
     /^0 warnings.*\nnote: StatefulSet redis, container redis: .* hides its settings/,

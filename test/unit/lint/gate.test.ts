@@ -13,7 +13,7 @@ import {
 import { subjectsOf } from '../../../src/lint/subject.ts';
 import { redactByPattern } from '../../../src/model/text/secret-patterns.ts';
 import { type FakeRunner, openRunner } from '../action/runner.ts';
-import { manifestText, objectsWith, type Parts, shell } from './build.ts';
+import { objectsWith, type Parts, requestingText, shell } from './build.ts';
 
 /** Goal: a job can gate on lint's errors, and learns what lint did not check. */
 
@@ -34,7 +34,7 @@ function write(name: string, text: string): string {
   return path;
 }
 
-const fileWith = (conf: readonly string[]) => write('redis.yaml', manifestText({ conf }));
+const fileWith = (conf: readonly string[]) => write('redis.yaml', requestingText({ conf }));
 
 async function lint(...args: string[]): Promise<number> {
   const invocation = parseArguments(['lint', ...args]);

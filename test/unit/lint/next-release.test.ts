@@ -8,7 +8,7 @@ import { lint } from '../../../src/lint/lint.ts';
 import { upgradeRules } from '../../../src/lint/rules/upgrade.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
 import { type FakeRunner, openRunner } from '../action/runner.ts';
-import { manifestText, mounts, objectsWith, onClaim, type Parts, quota } from './build.ts';
+import { mounts, objectsWith, onClaim, type Parts, quota, requestingText } from './build.ts';
 
 /** Goal: lint and plan name what breaks between two releases that are each sound. */
 
@@ -200,7 +200,7 @@ describe('the commands', () => {
   function files(change: Change): readonly string[] {
     return change.map((parts, index) => {
       const path = join(runner.dir, `release-${index}.yaml`);
-      writeFileSync(path, manifestText({ ...parts, others: [service, ...(parts.others ?? [])] }));
+      writeFileSync(path, requestingText({ ...parts, others: [service, ...(parts.others ?? [])] }));
       return path;
     });
   }

@@ -37,10 +37,14 @@ test.each([
 test('a claim beside the data has one fix, which takes the place of an emptyDir', () => {
   const conf = ['appendonly yes'];
   const wrong = { conf, container: claimAt('/mnt/redis', { name: 'run', mountPath: '/data' }) };
-  expect(findings(wrong).map(({ id }) => id)).toEqual(['claim-beside-data']);
+  expect(
+    findings(wrong)
+      .map(({ id }) => id)
+      .sort(),
+  ).toEqual(['claim-beside-data', 'no-memory-request']);
   const after = pasted(objectsWith(wrong), yaml(snippet(wrong, 'claim-beside-data')));
   expect(serversOf(after)[0]?.container.spec).toMatchObject(claimAt('/data'));
-  expect(lintObjects(after).findings).toEqual([]);
+  expect(lintObjects(after).findings).toMatchObject([{ id: 'no-memory-request' }]);
 });
 
 test('no snippet takes away a volume that an init container fills', () => {

@@ -5,6 +5,7 @@ import { lintObjects } from '../../../src/lint/findings.ts';
 import { upgradeRules } from '../../../src/lint/rules/upgrade.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
 import { workload } from '../source/select/objects.ts';
+import { advisoryCases } from './advisory-cases.ts';
 import { mounts, objectsWith, type Parts, shell } from './build.ts';
 import { defectCases } from './defect-cases.ts';
 import { operatingCases } from './operating-cases.ts';
@@ -586,6 +587,7 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
     wrong: [{ container: { env: [{ name: 'TUNING', value: '--maxmemory 1gb' }] } }],
     right: [{}, { container: { env: [{ name: 'TUNING', value: '--max-old-space-size 64' }] } }],
   },
+  ...advisoryCases,
 };
 
 const found = (parts: Parts, id: string) =>

@@ -162,7 +162,19 @@ describe("a master's answer, without CONFIG GET", () => {
       mem_not_counted_for_evict: '0',
     },
   };
+  // As Redis 6.2 answers: without the time over maxmemory, and without counts of subcommands.
+  const { current_eviction_exceeded_time: _, ...mayBeFull } = overLimit.info;
+  const anyClientCall = new Map([['client', 3]]);
   test.each([
+    [{ info: mayBeFull }, answer('unread', /whether it can still evict/)],
+    [{ info: { ...mayBeFull, maxmemory_policy: 'noeviction' } }, answer('no', /OOM/)],
+    [{ info: mayBeFull, ...written }, yes],
+    [{ info: mayBeFull, later: { evicted_keys: '4' } }, yes],
+    [{ info: { ...mayBeFull, used_memory: `${mib}` } }, yes],
+    [{ calls: anyClientCall }, answer('unread', /whether it has had a CLIENT PAUSE/)],
+    [{ calls: anyClientCall, ...written }, yes],
+    [{ calls: anyClientCall, isWatched: true }, yes],
+    [{ calls: new Map([['client', 0]]) }, yes],
     [{ later: { errorstat_MISCONF: 'count=1' } }, answer('no', /MISCONF/)],
     [{ later: { errorstat_OOM: 'count=1' } }, answer('no', /OOM/)],
     [{ later: { errorstat_NOREPLICAS: 'count=1' } }, answer('no', /NOREPLICAS/)],
@@ -197,6 +209,7 @@ describe("a master's answer, without CONFIG GET", () => {
     ['redis-0', fenced(undefined), answer('unread', /min-replicas-to-write was not read/)],
     ['redis-0', fenced(1, { calls }), answer('unread', /min-replicas-to-write was not read/)],
     ['redis-0', fenced(1, { calls, ...written }), yes],
+    ['redis-0', fenced(1, { calls: new Map([['config', 1]]) }), answer('unread', /was not read/)],
     ['redis-1', fenced(1), yes],
     ['redis-1', fenced(2), answer('unread', /once promoted.*declared as 2/)],
     ['redis-1', fenced(undefined), answer('unread', /once promoted.*in no manifest/)],
@@ -222,6 +235,13 @@ describe("a master's answer, without CONFIG GET", () => {
       (await judged(lone, on(['redis-0'], change))).notes?.join() ?? '';
     expect(await notesOf({})).toContain('most settings of redis-0 were not read');
     expect(await notesOf({ settings: { dir: '/data' } })).not.toContain('were not read');
+  });
+
+  test('a note gives the doubt about a server without elections', async () => {
+    const notesOf = async (change) => (await judged(lone, on(['redis-0'], change))).notes.join();
+    expect(await notesOf({ info: mayBeFull })).toMatch(/not judged: redis-0 .*over maxmemory/);
+    expect(await notesOf({ info: mayBeFull, ...written })).not.toContain('not judged');
+    expect(await notesOf(overLimit)).not.toContain('not judged');
   });
 
   test('a cache that has never forked may fill more of its memory limit', async () => {

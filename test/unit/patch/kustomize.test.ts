@@ -85,6 +85,6 @@ describe.skipIf(program === null)('a kustomization', () => {
     const result = await patch();
     expect(result.files).toEqual(expected);
     expect(JSON.stringify(result.source.objects)).not.toContain('prod-prod');
-    expect(await findings()).toEqual([]);
+    expect(await findings()).toMatchObject([{ id: 'no-memory-request' }]);
   });
 });

@@ -37,6 +37,9 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
+          resources:
+            requests:
+              memory: 64Mi
   {{- if .Values.persistence.enabled }}
   volumeClaimTemplates:
     - metadata:
