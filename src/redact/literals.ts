@@ -2,6 +2,7 @@
 
 import { redactionMark } from '../model/text/hidden-values.ts';
 import { escaped } from '../model/text/secret-patterns.ts';
+import { vocabularyOf } from './words.ts';
 
 /** A shorter text is in a log by chance too often. */
 export const minLiteralLength = 8;
@@ -11,8 +12,17 @@ function rolled(hash: number, code: number): number {
   return (hash << 4) ^ code;
 }
 
+/** How many characters from `start` on to hide, where a literal may begin. */
+type Match = (text: string, start: number, literal: string) => number;
+
+const whole: Match = (text, start, literal) =>
+  text.startsWith(literal, start) ? literal.length : 0;
+
 /** Texts that overlap get one mark, so that no rest of either stays. */
-export function hidingLiterals(literals: readonly string[]): (text: string) => string {
+export function hidingLiterals(
+  literals: readonly string[],
+  match: Match = whole,
+): (text: string) => string {
   const byStart = Map.groupBy(
     new Set(literals.filter(({ length }) => length >= minLiteralLength)),
     (literal) => {
@@ -30,9 +40,10 @@ export function hidingLiterals(literals: readonly string[]): (text: string) => s
       const candidates = start < 0 ? undefined : byStart.get(hash);
       if (candidates === undefined) continue;
       for (const literal of candidates) {
-        if (!text.startsWith(literal, start)) continue;
+        const length = match(text, start, literal);
+        if (length === 0) continue;
         if (start >= doneTo) shown += `${text.slice(doneTo, start)}${redactionMark}`;
-        doneTo = Math.max(doneTo, start + literal.length);
+        doneTo = Math.max(doneTo, start + length);
       }
     }
     return shown + text.slice(doneTo);
@@ -47,4 +58,16 @@ export function hidingWords(words: readonly string[]): (text: string) => string 
   const any = short.sort((a, b) => b.length - a.length).map(escaped);
   const pattern = new RegExp(`(?<![^\\W_])(?:${any.join('|')})(?![^\\W_])`, 'g');
   return (text) => hideLong(text).replace(pattern, redactionMark);
+}
+
+/** Hides the beginning of a token that a message has cut off, unless that part reads as a name. */
+export function hidingCutTokens(values: readonly string[]): (text: string) => string {
+  const { isName } = vocabularyOf([]);
+  const tokens = values.filter((value) => /^[^\s"'=:;,()<>[\]{}]+=*$/.test(value));
+  return hidingLiterals(tokens, (text, start, token) => {
+    let length = 0;
+    while (length < token.length && text[start + length] === token[length]) length++;
+    const isCut = length >= minLiteralLength && !/\w/.test(text[start + length] ?? '');
+    return isCut && !isName(token.slice(0, length)) ? length : 0;
+  });
 }

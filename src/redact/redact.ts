@@ -4,7 +4,7 @@ import { encodingsOf, escapesPattern } from '../model/text/secret-encodings.ts';
 import { escaped, redactByPattern } from '../model/text/secret-patterns.ts';
 import { hideRequestSecrets } from './command-secrets.ts';
 import { mapFields, sentenceFields } from './event-fields.ts';
-import { hidingLiterals, hidingWords } from './literals.ts';
+import { hidingCutTokens, hidingLiterals, hidingWords } from './literals.ts';
 import type { Secrets } from './secrets.ts';
 import { redactWeak } from './weak-passwords.ts';
 
@@ -27,6 +27,7 @@ export function redactor({ anywhere: all, asWords, weak = [], unknown = [] }: Se
     [...files, ...unknown.filter((value) => endsValue.test(value))].flatMap(encodingsOf),
   );
   const hideLast = hidingWords(unknown.flatMap(encodingsOf));
+  const hideCut = hidingCutTokens([...anywhere, ...unknown]);
   const pattern = alternatives([
     ...anywhere.flatMap((value) => encodingsOf(value).map(escaped)),
     ...asWords.flatMap((value) => [
@@ -45,7 +46,7 @@ export function redactor({ anywhere: all, asWords, weak = [], unknown = [] }: Se
     const whole = punctuated === null ? text : text.replace(punctuated, hideEarly);
     const byPattern = hideWeak(redactByPattern(whole));
     const byValue = pattern === null ? byPattern : byPattern.replace(pattern, redactionMark);
-    return hideLast(hideRequestSecrets(byValue));
+    return hideCut(hideLast(hideRequestSecrets(byValue)));
   };
 }
 

@@ -95,7 +95,17 @@ function valuesIn(line: string, isProgram: boolean): readonly string[] {
   const wholes = [value, bare, ...texts].map(
     (text) => /:\/\/[^\s:/]*:(\S{1,500})@/.exec(text)?.[1] ?? (text.includes('://') ? '' : text),
   );
-  return [...wholes, ...fields, ...named];
+  // A value may contain another format's separators.
+  const assigned = bare.includes('://') ? [] : (bare.match(/(?<==)[^\s;"']+/g) ?? []);
+  // A shell splits a phrase at its spaces, and takes all but the first word for a command.
+  const split = isAssignment && !bare.includes('$') ? phraseParts(bare) : [];
+  return [...wholes, ...fields, ...named, ...assigned, ...split];
+}
+
+function phraseParts(value: string): readonly string[] {
+  const words = value.replaceAll(/^["']|["']$/g, '').split(/\s+/);
+  const isPhrase = words.length > 1 && words.every((word) => /^[\p{L}\p{N}]/u.test(word));
+  return isPhrase ? [...words, words.slice(1).join(' ')] : [];
 }
 
 /** A value as it is written, and as a shell or a parser passes it on. */

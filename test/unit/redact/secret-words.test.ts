@@ -80,3 +80,16 @@ test('a password that YAML takes for an alias is not quoted', () => {
   const parse = () => parseManifests('kind: Secret\nstringData:\n  a: *bluewhale\n', 'a.yaml');
   expect(parse).toThrow(/^(?!.*bluewhale).*has no anchor/s);
 });
+
+test.each([
+  ['PHRASE=correct walrus eats stapler', '++ PHRASE=correct', '++ PHRASE=******'],
+  ['PHRASE=correct walrus eats stapler', '++ walrus eats stapler', '++ ******'],
+  ['PHRASE="correct walrus"', 'walrus: command not found', '******: command not found'],
+  ['Server=db;Id=sa;Pwd=Maple$yrup2020;Tls=on', "+ K='Maple$yrup2020'", "+ K='******'"],
+  ['{"id": 1, "pw": Hedgehog#1987}', '"pw": Hedgehog#1"... is', '"pw": ******"... is'],
+  ['a\ngDR4J1CxTqZxp7ntSiMvVWWrgDsT9z\n', 'bad key gDR4J1CxTqZ...', 'bad key ******...'],
+  ['KEY=production-Zx81kQ7vLp2m\nA=1', 'in production, all is well', 'in production, all is well'],
+  ['FLAGS="--tracing sampled"\nA=1', 'sampled 20 keys', 'sampled 20 keys'],
+])('with %j in a Secret, the part in %j is judged', (text, line, shown) => {
+  expect(redactor(secretsOf(withFile(text, 'app'), []))(line)).toBe(shown);
+});
