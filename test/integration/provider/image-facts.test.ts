@@ -80,6 +80,19 @@ test.runIf(process.getuid?.() === 0).each([
   expect(await bench.sh(name, ofServer)).toBe(`${ids}\n${ids}`);
 });
 
+test.runIf(process.getuid?.() === 0).each([
+  ['redis:8.8', 'su redis -c "id -u"', '999\n'],
+  ['redis:8.8', 'runuser -u redis -- id -u', '999\n'],
+  ['redis:8.8', 'su nobody -c "su root -c true" </dev/null 2>/dev/null || echo no', 'no\n'],
+  ['redis:8.8', 'chown nobody:nobody /data 2>/dev/null || echo no', 'no\n'],
+  ['redis:8.8', 'chown www-data:nogroup /data; stat -c %u:%g /data', '33:65534\n'],
+  ['redis:8.8-alpine', 'chown nobody:nobody /data; stat -c %u:%g /data', '65534:65534\n'],
+])('in %s, the users of the base decide %j', async (image, text, output) => {
+  const name = await start(image, { command: ['sh', '-c', text] });
+  expect(await exitCodeOf(name)).toBe(0);
+  await bench.says(name, output);
+});
+
 test("Valkey's image has a folder for its socket, and every image one for logs", async () => {
   const command = ['touch', '/run/valkey/file', '/var/log/file'];
   expect(await exitCodeOf(await start(withInit, { command }))).toBe(0);

@@ -49,15 +49,31 @@ function hasChange(version: string | null, firstVersions: readonly string[]): bo
   return isLaterSeries || patchOf(version) >= patchOf(first);
 }
 
-/** A user of an image, with a group of the same name. */
+/** A user of an image. */
 export interface Account {
   readonly name: string;
   readonly uid: number;
   readonly gid: number;
+  /** The name of the group, if that is not the user's. */
+  readonly group?: string;
   readonly home: string;
 }
 
-/** The users that an image's Dockerfile adds. Alpine itself has a group 999, so the servers' is 1000. */
+/** The users of each base that scripts give files to, from Debian's base-passwd and Alpine's baselayout. */
+const baseAccounts: Readonly<Record<ImageBase, readonly Account[]>> = {
+  debian: [
+    { name: 'daemon', uid: 1, gid: 1, home: '/usr/sbin' },
+    { name: 'www-data', uid: 33, gid: 33, home: '/var/www' },
+    { name: 'backup', uid: 34, gid: 34, home: '/var/backups' },
+    { name: 'nobody', uid: 65_534, gid: 65_534, group: 'nogroup', home: '/nonexistent' },
+  ],
+  busybox: [
+    { name: 'daemon', uid: 2, gid: 2, home: '/sbin' },
+    { name: 'nobody', uid: 65_534, gid: 65_534, home: '/' },
+  ],
+};
+
+/** The users of an image's Dockerfile and of its base. Alpine itself has a group 999, so the servers' is 1000. */
 export function accountsOf({ family, busybox, program, bitnami }: Match): readonly Account[] {
   const server = { uid: 999, gid: busybox ? 1000 : 999, home: '/data' };
   const all = [
@@ -67,7 +83,8 @@ export function accountsOf({ family, busybox, program, bitnami }: Match): readon
     { name: 'haproxy', uid: 99, gid: 99, home: '/var/lib/haproxy' },
   ].sort((a, b) => Number(b.name === family) - Number(a.name === family));
   // The image behind a program's path is unknown, so its scripts may name any of these users.
-  return program === null ? all.filter(({ name }) => name === family && !bitnami) : all;
+  const own = program === null ? all.filter(({ name }) => name === family && !bitnami) : all;
+  return [...own, ...baseAccounts[busybox ? 'busybox' : 'debian']];
 }
 
 /**

@@ -21,15 +21,22 @@ export function writeEtc(pod: Pod, accounts: readonly Account[], etc: string): v
   const users = accounts.map(
     ({ name, uid, gid, home }) => `${name}:x:${uid}:${gid}::${home}:/bin/sh\n`,
   );
-  const groups = accounts.map(({ name, gid }) => `${name}:x:${gid}:\n`);
+  // Alpine has the group nogroup too, without a user.
+  const groupIds = new Map([['nogroup', 65_533]]);
+  for (const { name, group = name, gid } of accounts) groupIds.set(group, gid);
+  const groups = [...groupIds].map(([name, gid]) => `${name}:x:${gid}:\n`);
   const files: Record<string, string> = {
     hostname: `${hostname}\n`,
     hosts: `127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n${ip}\t${fqdn}\n${aliases.join('')}`,
     'resolv.conf': resolverOf(pod),
     'nsswitch.conf': 'passwd: files\ngroup: files\nshadow: files\nhosts: files dns\n',
-    passwd: `root:x:0:0:root:/root:/bin/sh\n${users.join('')}nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin\n`,
-    group: `root:x:0:\n${groups.join('')}nogroup:x:65534:\n`,
+    passwd: `root:x:0:0:root:/root:/bin/sh\n${users.join('')}`,
+    group: `root:x:0:\n${groups.join('')}`,
+    // This machine's su and runuser need PAM. As in the images, only root may change the user.
+    'pam.d/other':
+      'auth required pam_rootok.so\naccount required pam_permit.so\nsession required pam_permit.so\n',
   };
+  mkdirSync(join(etc, 'pam.d'));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(etc, name), text);
   if (existsSync('/etc/alternatives')) mkdirSync(join(etc, 'alternatives'));
 }
