@@ -15,6 +15,9 @@ export const release140 = 'c087de49';
 /** 1.6.0, which the benchmarks of a chart and of starved runs compare with. */
 export const release160 = 'f47e1052';
 
+/** 1.7.0, from which the hardened set-ups are upgraded in a test. */
+export const release170 = '9fa01e2d';
+
 export interface Release extends Disposable {
   /** Its command, to be run with `node`. */
   readonly cli: string;

@@ -58,7 +58,7 @@ data:
     # Usage: start.sh PROGRAM [ARGUMENT...]
     set -eu
     umask 077
-    # A shell as the first process of a container ignores SIGTERM unless it says otherwise.
+    # Without shareProcessNamespace, this shell is the first process, which ignores SIGTERM by default.
     trap 'exit 0' TERM
 
     # An empty requirepass is no password at all, and a line break would end the directive.
@@ -78,6 +78,8 @@ data:
     {
       printf 'requirepass "%s"\nmasterauth "%s"\n' "$quoted" "$quoted"
       [ -z "$other" ] || printf 'user default on ">%s" ">%s" ~* &* +@all\n' "$quoted" "$other"
+      # reused-address: no server knows this user until login.sh has checked that server's id.
+      printf 'masteruser %s\n' "$POD_NAME"
       # master-delete: a new pod has a new address, and nodes.conf has the old one.
       printf 'cluster-announce-ip %s\n' "$POD_IP"
     } > /run/redis/own.conf
@@ -91,6 +93,8 @@ data:
     # power-loss: the unsynced end of a file can come back as zeros, which Redis refuses to load.
     for file in /data/appendonlydir/*.incr.aof; do
       if [ -s "$file" ] && [ "$(tail -c 1 "$file" | od -An -tx1)" = ' 00' ]; then
+        # The repair cuts the file at its first damage, which may be before the zeros.
+        cp "$file" /data/before-repair.aof && sync /data/before-repair.aof || exit 1
         echo y | redis-check-aof --fix "$file"
       fi
     done
@@ -104,6 +108,7 @@ data:
       /conf/confirm.sh "$id" &
     fi
     if [ -s /data/nodes.conf ]; then /conf/introduce.sh & fi
+    /conf/login.sh &
 
     # Newer Redis 8 needs this option for a cluster bus without TLS, which the NetworkPolicy guards instead.
     # Only a server that knows the option objects to the value. The invalid port keeps it from starting.
@@ -163,6 +168,31 @@ data:
     fence=$(sed -n 's/^min-replicas-to-write //p' /conf/redis.conf)
     until is_settled && [ "$(timeout 2 redis-cli config set min-replicas-to-write "${fence:-0}")" = OK ]; do sleep 0.5; done
     echo 'confirm.sh: the role is settled'
+  login.sh: |
+    #!/bin/sh
+    # reused-address: a replica copies whichever server has its master's last address, even one of another shard.
+    # So it logs in as a user of its own, which this script creates there only if that server has the master's id.
+    # A server forgets such users when it stops, and so never takes them to another address.
+    ask() { host=$1; shift; timeout 2 redis-cli -h "$host" "$@" 2>/dev/null; }
+    allow() { [ "$(printf '>%s' "$REDISCLI_AUTH" | ask "$1" -x acl setuser "$2" on +ping +replconf +psync +sync)" = OK ]; }
+
+    allowed=
+    while sleep 1; do
+      link=$(ask 127.0.0.1 info replication)
+      case "$link" in
+        *master_link_status:down*) ;;
+        *master_link_status:up*) [ -z "$allowed" ] || continue ;;
+        *) continue ;;
+      esac
+      address=$(echo "$link" | tr -d '\r' | sed -n 's/^master_host://p')
+      master=$(ask 127.0.0.1 cluster nodes | awk '$3 ~ /myself/ { print $4 }')
+      [ -n "$master" ] && [ "$(ask "$address" cluster myid)" = "$master" ] || continue
+      # failover: both servers know both users, so that they can swap roles at once.
+      allowed=yes
+      for user in $(ask "$address" config get masteruser | sed 1d) "$POD_NAME"; do
+        allow 127.0.0.1 "$user" && allow "$address" "$user" || allowed=
+      done
+    done
   form.sh: |
     #!/bin/sh
     # Forms the cluster from six lines of "ZONE ADDRESS:PORT". redis-cli refuses a node that has keys or peers.
@@ -175,7 +205,12 @@ data:
     ask() { node=$1; shift; timeout 5 redis-cli -h "${node%:*}" -p "${node##*:}" "$@"; }
     # follow REPLICA MASTER
     follow() {
-      timeout 60 redis-cli --cluster add-node "$1" "$2"
+      # redis-cli adds no node until the others agree about the last one.
+      tries=0
+      until timeout 60 redis-cli --cluster add-node "$1" "$2"; do
+        [ $((tries += 1)) -lt 15 ] || exit 1
+        sleep 1
+      done
       for _ in $(seq 30); do
         reply=$(ask "$1" cluster replicate "$(ask "$2" cluster myid)") || :
         [ "$reply" != OK ] || return 0
@@ -247,8 +282,9 @@ data:
     cli() { timeout 2 redis-cli --raw "$@" 2>/dev/null | tr -d '\r'; }
     # replication HOST FIELD: that field of INFO replication.
     replication() { cli -h "$1" info replication | sed -n "s/^$2://p"; }
-    # Kubernetes discards the output of a hook that succeeds, so write to the container's log.
-    log() { { echo "handover.sh: $*" >> /proc/1/fd/1; } 2>/dev/null || :; }
+    # Kubernetes discards the output of a hook that succeeds, so write to the server's log.
+    pid=$(cli info server | sed -n 's/^process_id://p')
+    log() { { echo "handover.sh: $*" >> "/proc/$pid/fd/1"; } 2>/dev/null || :; }
     # late-master: a write that a master took after a failed handover would be on its own disk alone.
     fail() { cli client pause 60000 write > /dev/null; log "$*"; echo "handover.sh: $*" >&2; exit 1; }
     # within SECONDS COMMAND...: repeats the command until it succeeds or the time is up.
@@ -407,6 +443,8 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
+      # On Alpine, each call of timeout leaves an orphan. The pod's pause process reaps them, and Redis would not.
+      shareProcessNamespace: true
       # master-delete: time for the preStop hook, and then for Redis to sync its file.
       terminationGracePeriodSeconds: 60
       securityContext:

@@ -55,7 +55,7 @@ data:
     # Sourced by the other scripts.
     set -u
     umask 077
-    # A shell as the first process of a container ignores SIGTERM unless it says otherwise.
+    # Without shareProcessNamespace, this shell is the first process, which ignores SIGTERM by default.
     trap 'exit 0' TERM
 
     # An empty requirepass is no password at all, and a line break would end the directive.
@@ -115,6 +115,8 @@ data:
     # power-loss: the unsynced end of a file can come back as zeros, which Redis refuses to load.
     for file in /data/appendonlydir/*.incr.aof; do
       if [ -s "$file" ] && [ "$(tail -c 1 "$file" | od -An -tx1)" = ' 00' ]; then
+        # The repair cuts the file at its first damage, which may be before the zeros.
+        cp "$file" /data/before-repair.aof && sync /data/before-repair.aof || exit 1
         echo y | redis-check-aof --fix "$file"
       fi
     done
@@ -249,8 +251,9 @@ data:
 
     # replication HOST FIELD: that field of INFO replication.
     replication() { cli -h "$1" info replication | tr -d '\r' | sed -n "s/^$2://p"; }
-    # Kubernetes discards the output of a hook that succeeds, so write to the container's log.
-    log() { { echo "handover.sh: $*" >> /proc/1/fd/1; } 2>/dev/null || :; }
+    # Kubernetes discards the output of a hook that succeeds, so write to the server's log.
+    pid=$(cli info server | tr -d '\r' | sed -n 's/^process_id://p')
+    log() { { echo "handover.sh: $*" >> "/proc/$pid/fd/1"; } 2>/dev/null || :; }
     # late-master: a write that a master took after a failed handover would be on its own disk alone.
     fail() { cli client pause 60000 write > /dev/null; log "$*"; echo "handover.sh: $*" >&2; exit 1; }
     # within SECONDS COMMAND...: repeats the command until it succeeds or the time is up.
@@ -394,6 +397,8 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
+      # On Alpine, each call of timeout leaves an orphan. The pod's pause process reaps them, and Redis would not.
+      shareProcessNamespace: true
       # master-delete: time for the preStop hook, and then for Redis to sync its file.
       terminationGracePeriodSeconds: 60
       # dns: a Sentinel blocks on each lookup, so the peers' full names skip the search list.

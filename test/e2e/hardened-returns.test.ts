@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { release160 } from '../../bench/release.ts';
+import { release170 } from '../../bench/release.ts';
 import { findProgram } from '../../src/provider/embedded/agent/image/tools.ts';
 import { commandsOf, Installation } from '../support/hardened/installation.ts';
 import { returnTests } from '../support/hardened/returns.ts';
@@ -21,12 +21,12 @@ describe
     });
 
     test.each(['cluster', 'sentinel'])(
-      '%s: an installation of 1.6.0 takes the new file, and then a new password',
+      '%s: an installation of 1.7.0 takes the new file, and then a new password',
       async (topology) => {
         using workspace = openWorkspace();
         await using redis = new Installation(provider, topology);
         const { name, master, pods } = redis;
-        await redis.install(release160);
+        await redis.install(release170);
         const before = (await redis.pod(master)).metadata.uid;
         await redis.writing(master, async () => {
           await redis.moreWrites(10);

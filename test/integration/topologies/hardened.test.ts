@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
@@ -90,7 +90,9 @@ describe.each([
     const pod = { POD_NAME: 'redis-1', POD_IP: '10.0.0.1', REPLICAS: '3', MASTER_NAME: 'm' };
     const script = `timeout() { :; }; sleep() { exit; }; set -- true\n${await local(startScript)}`;
     const { status, stderr } = sh(script, folder, { ...pod, REDISCLI_AUTH: password });
-    return { status, stderr, aof: readFileSync(join(folder, file), 'utf8') };
+    const read = (name: string) =>
+      existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : null;
+    return { status, stderr, aof: read(file), copy: read('before-repair.aof') };
   }
 
   const write = '*2\r\n$4\r\nINCR\r\n$1\r\na\r\n';
@@ -101,7 +103,8 @@ describe.each([
     ['empties a file of zeros', zeros, ''],
     ['leaves other damage alone', `${write}?${write}`, `${write}?${write}`],
   ])('the start script %s', async (_, before, aof) => {
-    expect(await start(before, 'p')).toMatchObject({ status: 0, aof });
+    const copy = before === aof ? null : before;
+    expect(await start(before, 'p')).toMatchObject({ status: 0, aof, copy });
   });
 
   test('the start script refuses a claim with only a snapshot, unless Redis would load it', async () => {

@@ -44,6 +44,30 @@ export function returnTests(providerOf) {
       },
     );
 
+  for (const topology of ['cluster', 'sentinel'])
+    test(`${topology}: an orphan leaves no zombie, and the hook writes to the server's log`, async () => {
+      await using redis = new Installation(providerOf(), topology);
+      await redis.install();
+      // BusyBox's timeout leaves such an orphan at each call.
+      const orphan = await redis.sh(redis.master, 'sleep 0.2 > /dev/null 2>&1 & echo $!');
+      await eventually(() => redis.sh(redis.master, `[ ! -e /proc/${orphan} ]`));
+      // Just after the install a handover may fail, which the hook logs too.
+      await redis.sh(redis.master, '/conf/handover.sh || :');
+      await eventually(async () =>
+        expect(await redis.log(redis.master)).toContain('handover.sh: '),
+      );
+    });
+
+  test("cluster: in a new cluster, only a replica's own shard knows its user", async () => {
+    await using redis = new Installation(providerOf(), 'cluster');
+    await redis.install();
+    const login = await redis.sh(redis.replica, 'redis-cli config get masteruser | tail -n 1');
+    const users = await Promise.all(
+      redis.pods.map((pod) => redis.sh(pod, `redis-cli acl users | grep -cx ${login} || :`)),
+    );
+    expect(users).toEqual(['1', '0', '0', '1', '0', '0']);
+  });
+
   test('cluster: a master that returns after its peers flagged it loses no write', async () => {
     await using redis = new Installation(providerOf(), 'cluster');
     await redis.install();
@@ -93,7 +117,6 @@ export function returnTests(providerOf) {
     await eventually(async () =>
       expect(await redis.log(replica)).toContain('waiting for the master'),
     );
-    await redis.healthy([pods[2], pods[4]]);
     await redis.operate(commandsOf('A Cluster master is gone')[0], { POD: replica });
     await redis.healthy(pods.slice(1));
     await redis.answers(master, 'ping', /PONG/);

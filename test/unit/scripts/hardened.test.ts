@@ -132,6 +132,24 @@ describe.each(shells.map((shell) => [shell.join(' '), shell] as const))('in %s',
       },
     );
 
+    test.each([
+      ['its master', 'down', 'mine', 2],
+      ['its master, over a link that is up', 'up', 'mine', 1],
+      ['a server of another shard', 'down', 'other', 0],
+      ['a server that does not answer', 'down', '', 0],
+    ])('in two polls, a replica that dials %s shares their users', (_name, link, id, times) => {
+      const replies = `
+        *' info'*) sent info && touch "$DIR/stop"; lines master_host:peer master_link_status:${link} ;;
+        *nodes) echo 'r :1 myself,slave mine 0' ;;
+        *masteruser) printf '%s\\n' masteruser redis-3 ;;
+        'peer cluster myid') echo ${id} ;;`;
+      const once = ['127.0.0.1 redis-3', 'peer redis-3', '127.0.0.1 redis-0', 'peer redis-0'];
+      const { changes } = run(shell, file, 'login.sh', replies);
+      expect(changes.map((line) => line.replaceAll(/ -x acl setuser| on .*/g, ''))).toEqual(
+        Array(times).fill(once).flat(),
+      );
+    });
+
     test('the hook resumes writes only on a replica', () => {
       const hook = (role: string) =>
         run(

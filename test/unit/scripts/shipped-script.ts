@@ -27,12 +27,15 @@ esac
 echo "$host $*" >> "$DIR/sent"
 `;
 
-/** A second passes with each reading of the clock, so that a deadline costs the test no time. */
+/**
+ * A second passes with each reading of the clock, so that a deadline costs the test no time. The
+ * file `stop` ends a loop over `sleep`.
+ */
 const clock = `date() { echo >> "$DIR/clock"; wc -l < "$DIR/clock"; }
-sleep() { :; }
+sleep() { [ ! -e "$DIR/stop" ]; }
 timeout() { shift; "$@"; }
 `;
-const changesState = /failover|pause|replicaof|config set/;
+const changesState = /failover|pause|replicaof|config set|setuser/;
 const busybox = findProgram('busybox');
 export const shells = [['sh'], ...(busybox ? [[busybox, 'sh']] : [])];
 
@@ -51,7 +54,7 @@ export function run(
     const local = (key: string) =>
       String(data[key])
         .replaceAll('/run/redis/', `${dir}/run-`)
-        .replace(/\/conf\/|\/etc\/|\/data\/|\/proc\/1\/fd\//g, `${dir}/`);
+        .replace(/\/conf\/|\/etc\/|\/data\/|\/proc\/(1|\$pid)\/fd\//g, `${dir}/`);
     const files = {
       'script.sh': clock + local(script),
       'common.sh': local('common.sh'),
