@@ -86,6 +86,8 @@ export interface Failover {
   readonly answer: 'yes' | 'no' | 'unread' | 'none' | 'not-judged';
   /** Null for `yes`. */
   readonly reason: string | null;
+  /** The steps of a write that a `yes` does not cover. Left out if there is none. */
+  readonly notJudged?: readonly string[];
 }
 
 /** Sorts errors before warnings. */

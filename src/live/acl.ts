@@ -150,6 +150,15 @@ export function secretNewerThanLogin(
   )?.name;
 }
 
+/** Protected mode goes by the flag `nopass`, even if the default user is off. */
+export function hasNoPassword(
+  users: Reply | undefined,
+  requirepass: string | undefined,
+): DataState['hasNoPassword'] {
+  if (!Array.isArray(users)) return requirepass ? false : null;
+  return rulesByUser(users).some(([name, rules]) => name === 'default' && rules.includes('nopass'));
+}
+
 /** A rule that begins with `#` is the SHA-256 of a password. */
 export function acceptedPasswords(
   users: Reply | undefined,

@@ -39,6 +39,8 @@ export interface LiveRedis {
   readonly servers: readonly LiveServer[];
   readonly world: WorldState;
   readonly services: readonly LiveService[];
+  /** The names of the namespace's Services and host aliases; null if a pod has a search list of its own. */
+  readonly shortNames: readonly string[] | null;
   /** The ready addresses of each Service that should lead to the master alone. */
   readonly masterServices: ReadonlyMap<string, readonly string[]>;
   readonly brokenServices: readonly BrokenService[];
@@ -53,6 +55,9 @@ export interface LiveService {
   readonly name: string;
   /** The data servers' pods that it selects. */
   readonly pods: readonly string[];
+  /** Those of `pods` that have the name POD.SERVICE, because the Service is their subdomain. */
+  readonly namedPods: readonly string[];
+  readonly ports: readonly number[];
   readonly leadsToData: boolean;
   /** Whether it may lead each connection of one client to another pod. */
   readonly isBalanced: boolean;
@@ -101,6 +106,8 @@ export interface ChangedSecret {
   readonly values: readonly string[];
 }
 
+export const stillLoading = 'it is loading its data';
+
 /** What asking one server gave. A server that does not run has only a view. */
 export interface Asked {
   readonly view: NodeView;
@@ -141,4 +148,6 @@ export interface DataState {
   readonly sends: { readonly user: string; readonly digest: string | null } | null;
   /** The SHA-256 of each user's passwords, or `any`. A user that is left out is unknown. */
   readonly accepts: ReadonlyMap<string, readonly string[] | 'any'>;
+  /** Whether the default user lacks a password, so that protected mode would apply; null when unknown. */
+  readonly hasNoPassword: boolean | null;
 }

@@ -21,7 +21,7 @@ import { isName } from '../topology/host.ts';
 import { advance, answersIn, emptyWorld, isLasting, type WorldState } from '../topology/state.ts';
 import { brokenServicesOf } from './broken-services.ts';
 import type { Asked, LiveClient, LiveRedis, LiveServer, Workload } from './reading.ts';
-import { masterServicesOf, servicesOf } from './services.ts';
+import { masterServicesOf, servicesOf, shortNamesIn } from './services.ts';
 
 /** A server to ask. */
 export type Found = Omit<LiveServer, keyof Asked> & {
@@ -145,7 +145,8 @@ export function redisesOf(
         ),
         placement: { ...layout, pairedBy: 'set-up' },
       },
-      services: servicesOf(objects, data),
+      services: servicesOf(objects, data, pods),
+      shortNames: shortNamesIn([...objects, ...pods]),
       masterServices,
       brokenServices: brokenServicesOf(
         objects,

@@ -1,7 +1,8 @@
 /** Where the Services of a running Redis lead. Pure. */
 
 import { isMasterServiceName } from '../expectations/master-service.ts';
-import { asMap } from '../model/json-value.ts';
+import { podSpecOf } from '../kube/resolved/objects.ts';
+import { asList, asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { serviceLabels, serviceSelects } from '../model/kube/label-selector.ts';
 import { dataPort, leadsToServers, podOf } from '../source/parts/redis-service.ts';
@@ -12,20 +13,36 @@ import type { LiveRedis, LiveServer, LiveService } from './reading.ts';
 export function servicesOf(
   objects: readonly KubeObject[],
   data: readonly LiveServer[],
+  pods: readonly KubeObject[],
 ): readonly LiveService[] {
+  const specs = new Map(pods.map((pod) => [pod.metadata.name, podSpecOf(pod)]));
   return objects.flatMap((service) => {
     const selected = data.filter(({ pod }) => serviceSelects(service, pod.labels));
     if (selected.length === 0) return [];
-    const { clusterIP, sessionAffinity, internalTrafficPolicy } = asMap(service.spec);
+    const { clusterIP, sessionAffinity, internalTrafficPolicy, ports } = asMap(service.spec);
+    const { name } = service.metadata;
+    const names = selected.map(({ pod }) => pod.name);
     return {
-      name: service.metadata.name,
-      pods: selected.map(({ pod }) => pod.name),
+      name,
+      pods: names,
+      namedPods: names.filter((pod) => !specs.has(pod) || specs.get(pod)?.subdomain === name),
+      ports: asList(ports).map((one) => Number(asMap(one).port)),
       leadsToData:
         dataPort(service, [...new Set(selected.map(({ workload }) => workload))], objects) !== null,
       isBalanced:
         clusterIP !== 'None' && sessionAffinity !== 'ClientIP' && internalTrafficPolicy !== 'Local',
     };
   });
+}
+
+export function shortNamesIn(objects: readonly KubeObject[]): LiveRedis['shortNames'] {
+  const specs = objects.map(podSpecOf);
+  if (specs.some(({ dnsConfig }) => asList(asMap(dnsConfig).searches).length > 0)) return null;
+  const aliases = specs.flatMap(({ hostAliases }) => asList(hostAliases));
+  return [
+    ...objects.flatMap(({ kind, metadata }) => (kind === 'Service' ? metadata.name : [])),
+    ...aliases.flatMap((alias) => asList(asMap(alias).hostnames).map(String)),
+  ];
 }
 
 /**

@@ -23,12 +23,20 @@ const sh = (script: string) => shellOn(cluster, workspace.dir, script);
 const inPods = (pods: readonly string[], script: string) =>
   pods.map((pod) => `kubectl exec ${pod} -c redis -- sh -c ${shellWord(script)}`).join('\n');
 
-function expectReading(namespace: string, failOn: string, exitCode: number, text: RegExp) {
+const leastLogin = ['--auth-user', 'rkc-live', '--auth', 'env:LEAST'];
+
+function expectReading(
+  namespace: string,
+  failOn: string,
+  exitCode: number,
+  text: RegExp,
+  login = leastLogin,
+) {
   return vi.waitFor(
     async () => {
       const result = await runTool({ ...workspace, env: { ...workspace.env, LEAST: password } }, [
         ...['lint', '--live', '--kubeconfig', cluster.kubeconfig, '--namespace', namespace],
-        ...['--auth-user', 'rkc-live', '--auth', 'env:LEAST', '--state-only', '--fail-on', failOn],
+        ...[...login, '--state-only', '--fail-on', failOn],
       ]);
       const printed = result.stdout.replaceAll(/\s+/g, ' ');
       expect(result.exitCode, printed + result.stderr).toBe(exitCode);
@@ -44,7 +52,8 @@ type Defect = readonly [string, RegExp, () => string, () => string];
 function describeDefects(namespace: string, prepare: () => void, defects: readonly Defect[]): void {
   // One node holds all pods.
   const ignore = 'redis-k8s-chaos/lint-ignore=servers-placed-together';
-  const expectHealthy = () => expectReading(namespace, 'warning', 0, /can fail over: yes/);
+  const expectHealthy = (login?: string[]) =>
+    expectReading(namespace, 'warning', 0, /can fail over: yes rehearse:/, login);
   describe(namespace, () => {
     beforeAll(async () => {
       installHardened(cluster, workspace.dir, namespace);
@@ -53,6 +62,8 @@ function describeDefects(namespace: string, prepare: () => void, defects: readon
       await expectHealthy();
     });
     afterAll(() => void sh('kubectl delete statefulset,pod --all --grace-period=0 --force'));
+
+    test("also passes with the pods' own logins", { timeout: 150_000 }, () => expectHealthy([]));
 
     test.each(defects)('%s', { timeout: 400_000 }, async (_, cause, plant, remove) => {
       sh(plant());
@@ -148,11 +159,73 @@ describe.skipIf(lab.missing !== null || !hasKubectl)('the least user', { tags: '
   // The key b belongs to the first shard.
   let first = '';
   const onFirst = (script: string) => () => inPods([first], script);
+  let [replica, address] = ['', ''];
+  const others = () => nodes.filter((pod) => pod !== first);
+  const ownId = (pod: string) => sh(inPods([pod], 'redis-cli cluster myid'));
+  const ipOf = (pod: string) => sh(`kubectl get pod ${pod} -o jsonpath='{.status.podIP}'`);
   describeDefects('cluster-hardened', () => {
     sh(inPods(nodes, `redis-cli ${serverAcl}`));
     const ownsKey = (pod: string) => sh(inPods([pod], 'redis-cli set b 1')) === 'OK';
     first = nodes.find(ownsKey) ?? '';
+    address = ipOf(first);
+    const infoOf = (pod: string) => sh(inPods([pod], 'redis-cli info replication'));
+    replica = others().find((pod) => infoOf(pod).includes(`master_host:${address}\r`)) ?? '';
   }, [
+    [
+      'a script blocks a master',
+      /NO; .*is down.*keeps answering BUSY/,
+      onFirst('redis-cli eval "while true do end" 0 >/dev/null 2>&1 &'),
+      onFirst('redis-cli script kill'),
+    ],
+    [
+      'clients are sent to bare pod names',
+      /clients are sent to redis-cluster-\d, but .*no Service is named/,
+      () =>
+        inPods(
+          nodes,
+          'redis-cli config set cluster-announce-hostname $(hostname) cluster-preferred-endpoint-type hostname',
+        ),
+      () =>
+        inPods(
+          nodes,
+          'redis-cli config set cluster-announce-hostname "" cluster-preferred-endpoint-type ip',
+        ),
+    ],
+    [
+      'a master is in protected mode',
+      /NO; .*with protected-mode and no password/,
+      () =>
+        [
+          inPods(
+            [first],
+            'redis-cli config set protected-mode yes; redis-cli acl setuser default nopass',
+          ),
+          inPods(
+            [replica],
+            `touch /data/go; while [ -e /data/go ]; do redis-cli -h ${address} incr b; sleep 1; done >/dev/null 2>&1 &`,
+          ),
+        ].join('\n'),
+      () =>
+        [
+          inPods([first], 'redis-cli acl setuser default ">$REDISCLI_AUTH"'),
+          inPods([replica], 'rm /data/go'),
+        ].join('\n'),
+    ],
+    [
+      'the Cluster has forgotten a running replica',
+      /NO; .*needs 2 votes, but only 0 of the other masters list it/,
+      () =>
+        inPods(
+          nodes.filter((pod) => pod !== replica),
+          `redis-cli cluster forget ${ownId(replica)}`,
+        ),
+      // The replica sends no MEET to a node that it knows.
+      () =>
+        inPods(
+          nodes.filter((pod) => pod !== replica),
+          `redis-cli cluster meet ${ipOf(replica)} 6379`,
+        ),
+    ],
     [
       'a write pause is left on',
       /NO; .*writes are paused/,

@@ -9,17 +9,20 @@ import { isName } from '../../topology/host.ts';
 import { answersIn } from '../../topology/state.ts';
 import { addressOf, ownNode, sentinelEntries } from './state.ts';
 
-/** The pod and the Service in a name that the cluster's DNS would look up in this namespace. */
-function localName(redis: LiveRedis, host: string): Record<'pod' | 'service', string> | null {
-  const [pod = '', service, namespace = redis.namespace, zone = 'svc'] = host.split('.');
-  return service && namespace === redis.namespace && zone === 'svc' ? { pod, service } : null;
+/** What a name may stand for in this namespace by a pod's search list: `SERVICE` or `POD.SERVICE`. */
+function localNames({ namespace }: LiveRedis, host: string): readonly string[] {
+  const [relative = '', domain] = host.split(/\.svc(?:\.|$)/);
+  const suffix = `.${namespace}`;
+  return [
+    ...(domain === undefined ? [host] : []),
+    ...(relative.endsWith(suffix) ? [relative.slice(0, -suffix.length)] : []),
+  ];
 }
 
 /** The pod's IP address, or its name under one of its Services. */
 export function isOwnHost(redis: LiveRedis, { pod }: LiveServer, host: string): boolean {
-  const local = localName(redis, host);
-  const isOwnName =
-    local?.pod === pod.name && redis.services.some(({ name }) => name === local.service);
+  const names = localNames(redis, host);
+  const isOwnName = redis.services.some(({ name }) => names.includes(`${pod.name}.${name}`));
   return isOwnName || pod.ips.includes(host);
 }
 
@@ -55,34 +58,65 @@ export function wrongAddress(redis: LiveRedis, server: LiveServer): string | nul
   return isStale && !isName(announced.ip) ? text : null;
 }
 
-/** The addresses for the clients of a Redis Cluster that are no pod's own, and that no replica has proven. */
+/** The addresses that clients are sent to, and that neither the objects nor a replica's link have proven. */
 export function unjudgedAddresses(redis: LiveRedis): readonly string[] {
   const proven = answersIn(redis.world).servers.flatMap(({ replication: one }) =>
     one.masterLink === 'up' ? `${one.masterHost}:${one.masterPort}` : [],
   );
-  return redis.servers.flatMap((server) => {
+  const ofCluster = redis.servers.flatMap((server) => {
     const own = clientAddress(server);
-    const isJudged = !own || isOwnHost(redis, server, own.ip) || wrongAddress(redis, server);
-    return isJudged || proven.includes(`${own.ip}:${own.port}`) ? [] : addressOf(own);
+    if (!own || isOwnHost(redis, server, own.ip) || wrongAddress(redis, server)) return [];
+    const isOwnService = redis.services.some(
+      ({ name, pods, ports }) =>
+        localNames(redis, own.ip).includes(name) &&
+        pods.join() === server.pod.name &&
+        ports.includes(own.port),
+    );
+    return isOwnService || proven.includes(`${own.ip}:${own.port}`) ? [] : own;
   });
+  // A Sentinel's link does not prove a pod's bare name, because a client has another search list.
+  const ofSentinels = sentinelAddresses(redis).filter(
+    ({ ip }) => isPodName(redis, ip) && !redis.services.some(({ name }) => name === ip),
+  );
+  const open = [...ofCluster, ...ofSentinels].filter(({ ip }) => whyMissing(redis, ip) === null);
+  return [...new Set(open.map(addressOf))];
 }
 
-/** Kubernetes has the name POD.SERVICE only while that Service selects the pod. */
+function sentinelAddresses(redis: LiveRedis): readonly Pick<ClusterNode, 'ip' | 'port'>[] {
+  return sentinelEntries(redis).flatMap((one) => [one, ...one.replicas]);
+}
+
+function isPodName({ servers }: LiveRedis, name: string): boolean {
+  return servers.some(({ pod }) => pod.name === name);
+}
+
+/** Why the cluster's DNS lacks a name that begins with the name of a server's pod. */
+function whyMissing(redis: LiveRedis, host: string): string | null {
+  const { services, shortNames } = redis;
+  const names = localNames(redis, host);
+  const [pod = '', service, more] = names.at(-1)?.split('.') ?? [];
+  if (!isPodName(redis, pod) || more !== undefined) return null;
+  const isListed = (name: string) =>
+    shortNames?.includes(name) ||
+    services.some((one) => one.namedPods.includes(pod) && name === `${pod}.${one.name}`);
+  if ([host, ...names].some(isListed)) return null;
+  if (service === undefined) {
+    return (
+      shortNames && `a pod's name resolves only under its Service, and no Service is named ${pod}`
+    );
+  }
+  return services.some(({ name, pods }) => name === service && pods.includes(pod))
+    ? `${service} is not the serviceName or subdomain of ${pod}`
+    : `no Service ${service} selects ${pod}`;
+}
+
 export function unresolvableNames(redis: LiveRedis): readonly string[] {
   const announced = [
-    ...sentinelEntries(redis).flatMap((one) => [one, ...one.replicas]),
+    ...sentinelAddresses(redis),
     ...answersIn(redis.world).servers.flatMap(({ slots }) => slots.flatMap(({ nodes }) => nodes)),
   ];
   return announced.flatMap(({ ip: host }) => {
-    const local = localName(redis, host);
-    if (!local) return [];
-    const { pod, service } = local;
-    const isOwn = redis.servers.some((one) => one.pod.name === pod);
-    const isSelected = redis.services.some(
-      ({ name, pods }) => name === service && pods.includes(pod),
-    );
-    return isOwn && !isSelected
-      ? `clients are sent to ${host}, but no Service ${service} selects ${pod}`
-      : [];
+    const reason = whyMissing(redis, host);
+    return reason ? `clients are sent to ${host}, but ${reason}` : [];
   });
 }

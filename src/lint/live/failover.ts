@@ -13,20 +13,21 @@ import { violationText } from '../../topology/violation-text/violation-text.ts';
 import type { Failover } from '../result.ts';
 import type { Neighbours } from '../rule.ts';
 import type { Subject } from '../subject.ts';
-import { isOwnHost, unresolvableNames, wrongAddress } from './addresses.ts';
-import { newErrors, writeDoubt, writeRefusal } from './refusals.ts';
+import { isOwnHost, unjudgedAddresses, unresolvableNames, wrongAddress } from './addresses.ts';
+import { admissionDoubt, loopbackOnly, newErrors, writeDoubt, writeRefusal } from './refusals.ts';
 import { type LiveShard, outagesIn, shardsIn } from './shards.ts';
 import {
   addressOf,
   areMostRead,
+  byReason,
   foreignSentinels,
   gapIn,
   hasElections,
+  isBarred,
   isRead,
   isUp,
   layoutName,
   no,
-  ownNode,
   sentinelEntries,
   serversOf,
   splitBrains,
@@ -63,7 +64,14 @@ export function failoverOf(redis: LiveRedis, { declared, all }: Neighbours): Fai
     ...shards.flatMap(({ master }) => (master && writeDoubt(master)) ?? []),
     ...(shards.length === 0 ? ['no server is known as its master'] : []),
   ];
-  return doubts.length > 0 ? unread(doubts.join('; ')) : { answer: 'yes', reason: null };
+  if (doubts.length > 0) return unread(doubts.join('; '));
+  const addresses = firstFew(unjudgedAddresses(redis), 3);
+  const masters = shards.flatMap(({ master }) => master ?? []);
+  const notJudged = [
+    ...(addresses ? [`whether clients reach ${addresses}`] : []),
+    ...byReason(masters, admissionDoubt).map((text) => `whether new clients get into ${text}`),
+  ];
+  return { answer: 'yes', reason: null, ...(notJudged.length > 0 && { notJudged }) };
 }
 
 function withoutElections(
@@ -106,10 +114,12 @@ function replicaObstacle(
     ({ state }) => state === 'online',
   );
   if (online?.length === 0) return no(`${name} has no replica in sync${syncHint(master)}`);
-  const isListTrusted =
-    isCluster ||
-    areMostRead(serversOf(redis, 'sentinel')) ||
-    sentinelEntries(redis).every((one) => one.replicas.length > 0 && one.replicas.every(isUp));
+  // One node that has forgotten the replicas does not show that the others have.
+  const isListTrusted = isCluster
+    ? areMostRead(redis.servers) ||
+      answersIn(redis.world).servers.some(({ nodes }) => nodes.some((one) => one.masterId === key))
+    : areMostRead(serversOf(redis, 'sentinel')) ||
+      sentinelEntries(redis).every((one) => one.replicas.length > 0 && one.replicas.every(isUp));
   const listed = promotionCandidates(answersIn(redis.world)).find(
     (one) => isListTrusted && one.master === key,
   );
@@ -184,7 +194,8 @@ function syncHint(master: LiveServer | undefined): string {
 function whyUseless(redis: LiveRedis, replica: LiveServer, maxInSync: number): string | null {
   const { pod, state } = replica;
   if (!state) return null;
-  const refusal = wrongAddress(redis, replica) ?? writeRefusal(replica);
+  const refusal =
+    wrongAddress(redis, replica) ?? loopbackOnly(redis, replica) ?? writeRefusal(replica);
   if (refusal) return `once promoted, ${pod.name} would take no writes, because ${refusal}`;
   const { 'min-replicas-to-write': told = 0, 'min-replicas-max-lag': lagS } = state.settings;
   const isUnread = hasUnreadFence(state);
@@ -200,11 +211,6 @@ function fenceDoubt({ pod, state, declaredFence }: LiveServer, maxInSync: number
   if (!state || !hasUnreadFence(state) || Number(declaredFence) < maxInSync) return null;
   const declared = declaredFence ? `is declared as ${declaredFence}` : 'is in no manifest';
   return `once promoted, ${pod.name} would have ${quantity(maxInSync - 1, 'replica')}, and its min-replicas-to-write ${declared} and was not read; CONFIG GET decides`;
-}
-
-function isBarred(replica: LiveServer): boolean {
-  const own = ownNode(replica);
-  return own ? own.flags.includes('nofailover') : replica.view.server?.replication.barred === true;
 }
 
 /** Why a replica may refuse its promotion by a Sentinel. */

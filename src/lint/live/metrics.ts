@@ -34,6 +34,11 @@ export class LiveMetrics {
     'severity',
     'scope',
   ]);
+  readonly #unjudged = this.#gauge(
+    'unjudged_steps',
+    'The steps of a write that the answer "yes" does not cover.',
+    redisLabels,
+  );
   readonly #completedAt: Gauge.Internal<string>;
   #known: readonly RedisLabels[] = [];
 
@@ -60,6 +65,7 @@ export class LiveMetrics {
       const labels = labelsOf(namespace, workloads[0]);
       this.#known = [...this.#known, labels];
       this.#setAnswer(labels, failover.answer);
+      this.#unjudged.set(labels, failover.notJudged?.length ?? 0);
     }
     for (const finding of findings) {
       const { id: rule, severity, namespace, fix } = finding;
@@ -76,6 +82,7 @@ export class LiveMetrics {
   recordFailure(): void {
     this.#answers.reset();
     this.#findings.reset();
+    this.#unjudged.reset();
     for (const labels of this.#known) this.#setAnswer(labels, 'unread');
   }
 

@@ -98,21 +98,67 @@ export function writeDoubt({ pod, state, declaredFence }: LiveServer): string | 
 
 const loopback = /^-?(127\.[\d.]+|::1|localhost)$/;
 
-/** A port-forward arrives on loopback, which a server may take while it turns away its Service. */
-export function loopbackOnly(
-  { services }: LiveRedis,
-  { state, pod, view, connections }: LiveServer,
-): string | null {
-  const service = services.find((one) => one.leadsToData && one.pods.includes(pod.name));
-  if (!state || !service || typeof connections !== 'object') return null;
-  // A proxy in the pod may pass connections on, and a client from elsewhere shows that some get in.
-  const hasSidecar = pod.containers.filter((one) => one.state === 'running').length > 1;
-  if (hasSidecar || Object.keys(connections).some((ip) => !loopback.test(ip))) return null;
-  const { bind = '', 'protected-mode': mode } = state.settings;
-  const refuses = `it refuses the clients of Service ${service.name}`;
-  if (bind.split(' ').every((one) => loopback.test(one))) return `${refuses}, with bind ${bind}`;
+/** The addresses that the server listens on; empty if it does not say. INFO has them since Redis 7.2. */
+function bindOf({ settings, second }: DataState): string {
+  const listeners = [...second].flatMap(([field, text]) => (/^listener\d/.test(field) ? text : []));
+  const listed = listeners.join().match(/(?<=\bbind=)[^,/]+(?=,)/g) ?? [];
+  return settings.bind ?? listed.join(' ');
+}
+
+/** A server counts a rejected connection only at maxclients and in protected mode. */
+function rejectsBelowMaxclients(state: DataState): boolean {
+  const most = (field: string) =>
+    Math.max(...[state.first, state.second].map((info) => Number(info.get(field) ?? 0)));
+  const maxOpen =
+    most('connected_clients') +
+    most('connected_slaves') +
+    most('cluster_connections') +
+    growthOf(state, 'total_connections_received');
+  return growthOf(state, 'rejected_connections') > 0 && maxOpen < most('maxclients');
+}
+
+/** A connection outlives a change of the settings or users, so it shows only that it once got in. */
+function isAsStarted(state: DataState): boolean {
+  return ['config set', 'config resetstat', 'acl setuser', 'acl load'].every((words) => {
+    const [command = '', subcommand = ''] = words.split(' ');
+    return maxCallsOf(state, command, subcommand) === 0;
+  });
+}
+
+/** What makes the server take connections on loopback alone. */
+function whyLocal({ state, view, connections }: LiveServer): string | null {
+  if (!state) return null;
+  const ips = typeof connections === 'object' ? Object.keys(connections) : [];
+  if (isAsStarted(state) && ips.some((ip) => !loopback.test(ip))) return null;
+  const bind = bindOf(state);
+  if (bind.split(' ').every((one) => loopback.test(one))) return `bind ${bind}`;
+  const mode = state.settings['protected-mode'];
   // Before Redis 7, any `bind` turns the protection off.
   const isLifted = bind !== '' && /^[1-6]\./.test(view.server?.version ?? '');
-  const isProtected = mode === 'yes' && !isLifted && state.accepts.get('default') === 'any';
-  return isProtected ? `${refuses}, with protected-mode and no password` : null;
+  const isOn = mode === undefined ? rejectsBelowMaxclients(state) : mode === 'yes' && !isLifted;
+  return isOn && state.hasNoPassword ? 'protected-mode and no password' : null;
+}
+
+/** A port-forward arrives on loopback, which a server may take while it turns away its Service. */
+export function loopbackOnly({ services, servers }: LiveRedis, server: LiveServer): string | null {
+  const { pod } = server;
+  const service = services.find((one) => one.leadsToData && one.pods.includes(pod.name));
+  // A proxy in the pod may pass connections on.
+  const hasSidecar =
+    pod.containers.filter(({ state }) => state === 'running').length >
+    new Set(servers.flatMap((one) => (one.pod.uid === pod.uid ? one.container : []))).size;
+  const cause = service && !hasSidecar && whyLocal(server);
+  return cause ? `it refuses the clients of Service ${service.name}, with ${cause}` : null;
+}
+
+/** What leaves open whether a server that has a replica or a master takes new clients from other pods. */
+export function admissionDoubt(server: LiveServer): string | null {
+  const { state, view } = server;
+  const cause = whyLocal(server);
+  if (cause) return `only a proxy in the pod could let new clients in, with ${cause}`;
+  const isJoined = state?.isWatched || view.server?.replication.connectedReplicas.length;
+  if (!state || (isJoined && isAsStarted(state))) return null;
+  if (state.settings['protected-mode'] === undefined && state.hasNoPassword !== false)
+    return 'protected-mode was not read, and no password rules it out';
+  return state.settings.bind === undefined && bindOf(state) === '' ? 'bind was not read' : null;
 }

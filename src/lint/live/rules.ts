@@ -147,9 +147,10 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
     id: 'announced-name-missing',
     severity: 'error',
     description:
-      'with --live, a server announces a name under a Service that does not select its pod',
+      "with --live, a server announces its pod's name in a form that Kubernetes' DNS does not resolve",
     fix: {
-      summary: "Restore the headless Service's name or selector, or correct the announced name",
+      summary:
+        "Announce POD.SERVICE.NAMESPACE.svc with the headless Service, or restore that Service's name or selector",
     },
     check: unresolvableNames,
   },

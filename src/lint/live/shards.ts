@@ -1,6 +1,6 @@
 /** The shards of a Redis according to whoever answered, and which of them are down. Pure. */
 
-import type { LiveRedis, LiveServer } from '../../live/reading.ts';
+import { type LiveRedis, type LiveServer, stillLoading } from '../../live/reading.ts';
 import { answersIn } from '../../topology/state.ts';
 import type { ReportedShard } from '../../topology/topology.ts';
 import { wrongAddress } from './addresses.ts';
@@ -40,14 +40,16 @@ export function outagesIn(redis: LiveRedis): readonly string[] {
   if (data.length === 0) return [];
   const whyClosed = (one: LiveServer) =>
     one.turnsAway ??
-    (one.state?.second.get('loading') === '1' ? 'it is loading its data' : whyDown(redis, one));
+    (one.state?.second.get('loading') === '1' ? stillLoading : whyDown(redis, one));
   const whyAway = (one: LiveServer) =>
     whyClosed(one) ??
     (isRead(one) || one.pod.ready ? null : `its pod is not ready, and ${one.unread}`);
   // A replica in sync has a master, if need be outside the namespace.
   const hasLink = data.some(({ view }) => view.server?.replication.masterLink === 'up');
   const mayLead = data.filter((one) => isMaster(one) || !isRead(one));
-  const isShut = mayLead.length > 0 && mayLead.every(({ turnsAway }) => turnsAway);
+  // A server that loads keeps no replica in sync, so it is not that master.
+  const isShut =
+    mayLead.length > 0 && mayLead.every(({ turnsAway }) => turnsAway && turnsAway !== stillLoading);
   if (mayLead.every(whyAway) && (!hasLink || isShut)) {
     return ['no server is a master that takes writes', ...byReason(data, whyAway)];
   }

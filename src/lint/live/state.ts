@@ -72,6 +72,11 @@ export function ownNode({ view }: LiveServer): ClusterNode | undefined {
   return view.server?.nodes.find(({ flags }) => flags.includes('myself'));
 }
 
+export function isBarred(replica: LiveServer): boolean {
+  const own = ownNode(replica);
+  return own ? own.flags.includes('nofailover') : replica.view.server?.replication.barred === true;
+}
+
 export function isRead({ view }: LiveServer): boolean {
   return view.status === 'ok';
 }

@@ -12,6 +12,7 @@ import type { LiveShard } from './shards.ts';
 import {
   addressOf,
   byReason,
+  isBarred,
   isRead,
   isUp,
   no,
@@ -22,22 +23,42 @@ import {
   whyDown,
 } from './state.ts';
 
-/** A replica needs the votes of most masters that have slots, the lost one included. */
+/**
+ * A replica needs the votes of most masters that have slots, the lost one included. A master votes only
+ * for a node that it lists as the lost one's replica. An unread master is taken at its best.
+ */
 export function masterVotes(
   { world }: LiveRedis,
-  { key, name, master }: LiveShard,
+  { key, name, master, replicas }: LiveShard,
 ): Failover | null {
-  const witnesses = master?.view.server ? [master.view.server] : answersIn(world).servers;
-  const [best] = witnesses
+  const { servers } = answersIn(world);
+  const [best] = (master?.view.server ? [master.view.server] : servers)
     .map(({ nodes }) => nodes.filter(({ slots }) => slots.some((field) => !field.startsWith('['))))
-    .map((all) => ({
-      all: all.length,
-      voters: all.filter((one) => one.id !== key && isUp(one)).length,
-    }))
-    .sort((a, b) => b.voters - a.voters);
-  return !best || best.voters >= majorityOf(best.all)
-    ? null
-    : no(`without ${name}, ${best.voters} of ${best.all} masters could vote, which is no majority`);
+    .map((all) => ({ all: all.length, voters: all.filter((one) => one.id !== key && isUp(one)) }))
+    .sort((a, b) => b.voters.length - a.voters.length);
+  if (!best) return null;
+  const { all, voters } = best;
+  if (voters.length < majorityOf(all))
+    return no(
+      `without ${name}, ${voters.length} of ${all} masters could vote, which is no majority`,
+    );
+  const votesFor = ({ view }: LiveServer) =>
+    voters.filter((voter) => {
+      const listed = servers.find(({ myId }) => myId === voter.id)?.nodes;
+      return (
+        listed?.some(({ id, masterId }) => id === view.server?.myId && masterId === key) ?? true
+      );
+    }).length;
+  const inSync = replicas.filter(({ view }) => view.server?.replication.masterLink === 'up');
+  const candidates = inSync.filter((one) => !isBarred(one));
+  if (candidates.length === 0 || candidates.some((one) => votesFor(one) >= majorityOf(all)))
+    return null;
+  const counts = candidates.map(
+    (one) =>
+      `${one.pod.name} needs ${majorityOf(all)} votes, but only ${votesFor(one)} of the other masters list it as a replica of ${name}`,
+  );
+  const linked = master?.view.server?.replication.connectedReplicas.length ?? Infinity;
+  return (linked <= inSync.length ? no : unread)(counts.join('; '));
 }
 
 /** Enough Sentinels for an election must outlive the master's pod, and one must reach that many. */

@@ -18,6 +18,7 @@ import {
   acceptedPasswords,
   deniedCommands,
   givesVote,
+  hasNoPassword,
   isDeniedSettings,
   lackedCommands,
   promotionCommands,
@@ -26,7 +27,7 @@ import {
   withoutSentinels,
 } from '../acl.ts';
 import { comparedSettings } from '../drift.ts';
-import type { Asked } from '../reading.ts';
+import { type Asked, stillLoading } from '../reading.ts';
 import { countHeldClients } from './held-clients.ts';
 import { readProfile } from './read-profile.ts';
 import { openSession, type Session } from './session.ts';
@@ -84,12 +85,32 @@ export async function askServer(
   } catch (error) {
     signal.throwIfAborted();
     const silence = end.signal.aborted ? 'in time' : `(${classify(error, true).errorClass})`;
-    const unread = answerIn(error) ?? tunnelFailure?.() ?? `it did not answer ${silence}`;
+    const lasting = await lastingRefusal(error, async () => {
+      await systemClock.sleep(pauseMs, signal);
+      const { session } = await connectAndLogIn(address, identity.uid, access, timeoutMs, until);
+      await session.send(['PING']);
+    });
+    signal.throwIfAborted();
+    const unread =
+      lasting ?? answerIn(error) ?? tunnelFailure?.() ?? `it did not answer ${silence}`;
     const view: NodeView = { ...identity, status: 'unreachable', error: unread, server: null };
-    return { view, unread, ...(isFull(error) && { turnsAway: unread }) };
+    return { view, unread, ...((lasting || isFull(error)) && { turnsAway: unread }) };
   } finally {
     end.abort();
   }
+}
+
+/**
+ * Why the server turns every client away, if a later PING on a new connection gets the very same error.
+ * An error about one command quotes the command, and an error about our login says nothing of other clients.
+ */
+async function lastingRefusal(error: unknown, ping: () => Promise<void>): Promise<string | null> {
+  const word = serversWord(error);
+  const { errorClass } = classify(word, true);
+  if (!word || isFull(word) || ['NOAUTH', 'NOPERM'].includes(errorClass)) return null;
+  const later = await ping().then(() => null, serversWord);
+  if (later?.message !== word.message) return null;
+  return errorClass === 'LOADING' ? stillLoading : `it keeps answering ${errorClass} to commands`;
 }
 
 function isFull(error: unknown): boolean {
@@ -233,6 +254,7 @@ async function configuration(
         ? null
         : { user: masteruser || 'default', digest: masterauth ? sha256(masterauth) : null },
     accepts: acceptedPasswords(users, requirepass),
+    hasNoPassword: hasNoPassword(users, requirepass),
   };
 }
 

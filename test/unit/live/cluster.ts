@@ -61,6 +61,7 @@ function stateOf({ info, later, server: _, ...change }: Change): DataState {
     slave_priority: '100',
     repl_backlog_size: String(mib),
     master_repl_offset: '0',
+    listener0: 'name=tcp,bind=*,bind=-::*,port=6379',
     ...info,
   };
   const settings = { appendonly: 'yes', maxmemory: String(100 * mib), ...change.settings };
@@ -86,6 +87,7 @@ function stateOf({ info, later, server: _, ...change }: Change): DataState {
     deniesCommands: [],
     sends: { user: 'default', digest: 'present' },
     accepts: new Map([['default', ['present']]]),
+    hasNoPassword: false,
     ...change,
     settings,
   };
@@ -126,11 +128,11 @@ export function namespaceOf(world: WorldState, setup: Setup = {}) {
   );
 }
 
-export function namespaceWith(name, objects, servers) {
+export function namespaceWith(name, objects, servers, pods = []) {
   const workloads = new Map([
     ['10.9.9.9', { namespace: 'web', kind: 'Deployment', name: 'reports' }],
   ]);
-  const redises = redisesOf(name, objects, [], servers, { nodes: [], workloads });
+  const redises = redisesOf(name, objects, pods, servers, { nodes: [], workloads });
   return { name, exported: objects, objects, redises };
 }
 

@@ -10,6 +10,7 @@ import { accessTo } from '../../../src/live/access.ts';
 import {
   deniedCommands,
   givesVote,
+  hasNoPassword,
   lackedCommands,
   promotionCommands,
   secretNewerThanLogin,
@@ -69,12 +70,12 @@ test.each([
   ['refuses the login', '-NOAUTH no\r\n', 10_000, /^it refused the login \(NOAUTH\)$/],
   [
     'quotes the password',
-    "-ERR unknown command 'AUTH' hunter2\r\n",
+    "-ERR unknown command 'NAME' hunter2\r\n",
     10_000,
     /^it refused a command \(ERR\)$/,
   ],
 ])('a server that %s is unread', async (_, reply, timeoutMs, reason) => {
-  const { address } = await listening(() => reply);
+  const { address } = await listening(([name = '']) => reply.replace('NAME', name));
   const access = { transports: [null], logins: [{ user: null, password: 'hunter2' }] };
   const asked = await askServer(address, { pod: 'a', uid: 'a', address: '' }, access, {
     timeoutMs,
@@ -83,6 +84,39 @@ test.each([
     signal,
   });
   expect(asked).toMatchObject({ unread: expect.stringMatching(reason), view: { server: null } });
+});
+
+test.each([
+  ['lasts', '-BUSY a script runs', '-BUSY a script runs', /keeps answering BUSY/],
+  [
+    'no list of ours has',
+    '-FROZEN hunter2',
+    '-FROZEN hunter2',
+    /^it keeps answering FROZEN to commands$/,
+  ],
+  ['is about loading', '-LOADING wait', '-LOADING wait', /loading its data/],
+  ['ends', '-BUSY a script runs', '+PONG', null],
+  ['is about one command', "-ERR unknown command 'INFO'", "-ERR unknown command 'PING'", null],
+  ['is about our login', '-NOAUTH no', '-NOAUTH no', null],
+  ['is about our rights', '-NOPERM no', '-NOPERM no', null],
+])('whether an error that %s turns every client away', async (_, info, ping, reason) => {
+  const replies: Record<string, string> = { AUTH: '+OK', INFO: info, PING: ping };
+  const { address } = await listening(([name = '']) => `${replies[name]}\r\n`);
+  const access = { transports: [null], logins: [{ user: 'reader', password: 'hunter2' }] };
+  const options = { timeoutMs: 10_000, pauseMs: 0, inTurn: <T>(read: () => T) => read(), signal };
+  const asked = await askServer(address, { pod: 'a', uid: 'a', address: '' }, access, options);
+  expect(asked.unread).toBeDefined();
+  expect(asked.turnsAway).toEqual(reason ? expect.stringMatching(reason) : undefined);
+});
+
+test.each([
+  [['user default on nopass +@all'], undefined, true],
+  [['user default off nopass -@all'], undefined, true],
+  [['user default on #abc +@all', 'user probe on nopass +ping'], undefined, false],
+  [replyError('NOPERM'), 'secret', false],
+  [replyError('NOPERM'), '', null],
+])('whether protected mode would apply, case %#', (users, requirepass, expected) => {
+  expect(hasNoPassword(users, requirepass)).toBe(expected);
 });
 
 describe('the logins for a server', () => {

@@ -1,6 +1,11 @@
 import { liveRules } from '../../../src/lint/live/rules.ts';
 import type { LiveResult } from '../../../src/lint/result.ts';
-import type { NodeView, ReplicationInfo, SentinelMaster } from '../../../src/model/view.ts';
+import type {
+  ClusterNode,
+  NodeView,
+  ReplicationInfo,
+  SentinelMaster,
+} from '../../../src/model/view.ts';
 import type { WorldState } from '../../../src/topology/state.ts';
 import { changed, viewOf, well } from '../topology/cluster-world.ts';
 import { sentinelView, serverView, worldOf } from '../topology/replication-world.ts';
@@ -69,3 +74,24 @@ export const cluster = shards.reduce(
       : world,
   well,
 );
+export const voterAt = shards.findIndex(
+  ({ server: { replication } }, at) => at !== masterAt && replication.role === 'master',
+);
+/** The cluster in which these nodes have other lines for the replica at `replicaAt`. */
+export const listing = (
+  witnesses: readonly number[],
+  change: (line: ClusterNode) => ClusterNode | readonly ClusterNode[],
+) =>
+  witnesses.reduce(
+    (world, at) =>
+      changed(
+        at,
+        ({ nodes }) => ({
+          nodes: nodes.flatMap((one) =>
+            one.id === shards[replicaAt]?.server.myId ? change(one) : one,
+          ),
+        }),
+        world,
+      ),
+    cluster,
+  );

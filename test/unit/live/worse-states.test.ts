@@ -5,6 +5,7 @@ import { failsOn } from '../../../src/lint/gate.ts';
 import { failoverOf } from '../../../src/lint/live/failover.ts';
 import { rowsText } from '../../../src/lint/live/text.ts';
 import { lintText } from '../../../src/lint/text.ts';
+import { stillLoading } from '../../../src/live/reading.ts';
 import { serversIn } from '../../../src/live/redises.ts';
 import { changed, saying, silenced } from '../topology/cluster-world.ts';
 import {
@@ -19,6 +20,7 @@ import {
   allSay,
   cluster,
   fence,
+  listing,
   lone,
   master,
   masterAt,
@@ -28,6 +30,7 @@ import {
   sentinels,
   server,
   shards,
+  voterAt,
   withGhosts,
 } from './states.ts';
 
@@ -93,6 +96,12 @@ describe('a Redis that is down', () => {
       ),
       /master of mymaster is down/,
     ],
+    [
+      'a shard whose master is busy, although its peers hear from it',
+      silenced(masterAt, cluster),
+      /slots .* is down.*BUSY/,
+      { changes: { [shards[masterAt].pod]: { server: { turnsAway: 'it keeps answering BUSY' } } } },
+    ],
     ['one shard', silenced(masterAt, flagging(cluster, masterAt, 'fail?')), /slots .* is down/],
     [
       'a cluster that lost slots',
@@ -112,6 +121,13 @@ describe('a Redis that is down', () => {
   test.each([
     ['a ready server that could not be read', hide(lone, ['uid-0'])],
     ['a server that answers and is not ready', unready(lone)],
+    [
+      'a loading server beside a replica of a master elsewhere',
+      hide({ ...plain, views: new Map([0, 1].map((at) => [`uid-${at}`, serverView(at, 7)])) }, [
+        'uid-0',
+      ]),
+      { changes: { 'redis-0': { server: { turnsAway: stillLoading } } } },
+    ],
     ['a replica of a master elsewhere', { ...lone, views: new Map([['uid-1', serverView(1, 7)]]) }],
     [
       'the word of one Sentinel in three',
@@ -120,8 +136,10 @@ describe('a Redis that is down', () => {
         ['uid-0', 'uid-0/sentinel', 'uid-1/sentinel'],
       ),
     ],
-  ])('is not shown by %s', async (_, world) => {
-    expect(ofState(await judged(world)).filter(({ severity }) => severity === 'error')).toEqual([]);
+  ])('is not shown by %s', async (_, world, setup) => {
+    expect(
+      ofState(await judged(world, setup)).filter(({ severity }) => severity === 'error'),
+    ).toEqual([]);
   });
 
   test('a workload without pods is down, unless it wants none', async () => {
@@ -222,6 +240,12 @@ describe('an unreadable server', () => {
     ],
     ['two masters', worldOf(0, { views: [serverView(2, null)] }), [['uid-0', 'uid-2', voters[0]]]],
     ['a shard without a replica', alone, [[shards[masterAt].uid]]],
+    [
+      'a forgotten replica',
+      listing([voterAt], () => []),
+      [[masterAt, replicaAt, voterAt].map((at) => shards[at].uid)],
+    ],
+    ['a replica that only another replica forgot', listing([(replicaAt + 1) % 6], () => []), []],
     ['a hung replica', silenced(replicaAt, flagging(cluster, replicaAt, 'fail')), others],
   ];
 
@@ -377,7 +401,7 @@ describe('servers that answer a port-forward', () => {
   };
   const guarded = {
     settings: { 'protected-mode': 'yes', bind: '*' },
-    accepts: new Map([['default', 'any']]),
+    hasNoPassword: true,
   };
   test.each([
     ['MISCONF', failedSave, { settings: { ...stops, 'stop-writes-on-bgsave-error': 'no' } }],
@@ -403,7 +427,7 @@ describe('servers that answer a port-forward', () => {
       { settings: { bind: '127.0.0.1 -::1' } },
       { settings: { bind: '127.0.0.1 10.0.0.1' } },
     ],
-    ['protected-mode', guarded, { accepts: new Map([['default', ['present']]]) }],
+    ['protected-mode', guarded, { hasNoPassword: false }],
     ['protected-mode', guarded, { server: { connections: { '10.9.9.9': 1 } } }],
   ])('are down with %s (%#)', async (word, broken, cure) => {
     const down = async (change) =>

@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { LiveMetrics } from '../../../src/lint/live/metrics.ts';
+import { rowsText } from '../../../src/lint/live/text.ts';
 import { countHeldClients } from '../../../src/live/read/held-clients.ts';
 import { changed, saying } from '../topology/cluster-world.ts';
 import { podOf, sentinelView, worldOf } from '../topology/replication-world.ts';
@@ -6,6 +8,7 @@ import { judged, judgedTogether, mib, namespaceOf, namespaceWith, statefulSet } 
 import {
   allSay,
   cluster,
+  listing,
   lone,
   masterAt,
   ofState,
@@ -13,6 +16,7 @@ import {
   sentinels,
   server,
   shards,
+  voterAt,
 } from './states.ts';
 
 const failoverIn = async (world, setup?) => (await judged(world, setup)).redises[0].failover;
@@ -21,6 +25,7 @@ const answer = (word, reason) => ({
   reason: reason && expect.stringMatching(reason),
 });
 const yes = answer('yes', null);
+const yesBut = (step) => ({ ...yes, notJudged: [expect.stringMatching(step)] });
 const on = (pods, change) => ({ changes: Object.fromEntries(pods.map((pod) => [pod, change])) });
 const written = { later: { rdb_changes_since_last_save: '1' } };
 
@@ -140,15 +145,120 @@ describe('the address that a Cluster node announces', () => {
       failoverIn(
         announcing(masterAt, { ip: `${shards[masterAt].pod}.redis.${domain}`, port: 30001 }),
       );
-    expect(await at('example.com')).toEqual(yes);
+    expect(await at('example.com')).toEqual(yesBut(/example\.com:30001/));
     expect(await at('shop.svc')).toEqual(answer('no', /:30001, but listens/));
   });
 
   test('is named as untried where it is a name outside the pods', async () => {
     const result = await judged(announcing(masterAt, { ip: 'shard.example.com' }));
-    expect(result.redises[0].failover).toEqual(yes);
+    expect(result.redises[0].failover).toEqual(yesBut(/reach shard\.example\.com:6379/));
+    expect(rowsText(result)).toContain('yes, but it is not judged whether clients reach shard.');
+    const metrics = new LiveMetrics(null);
+    metrics.record(result, 0);
+    expect(await metrics.registry.metrics()).toMatch(/^redis_k8s_chaos_unjudged_steps.* 1$/m);
     expect(result.notes.join()).toContain('shard.example.com:6379 outside the pods');
     expect((await judged(cluster)).notes.join()).not.toContain('outside the pods');
+  });
+
+  const { pod } = shards[masterAt];
+  const missing = answer('unread', /no Service is named/);
+  const withPodSpec = (fields) => {
+    const client = statefulSet('web', 1, 'web');
+    Object.assign(client.spec.template.spec, fields, {
+      containers: [{ name: 'web', image: 'web:1' }],
+    });
+    return client;
+  };
+  const ownService = (port) => ({
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: pod },
+    spec: { selector: { name: pod }, ports: [{ port, targetPort: 6379 }] },
+  });
+  test.each([
+    [pod, [], missing],
+    [`${pod}.shop`, [], missing],
+    [`${pod}.shop.svc.cluster.local`, [], missing],
+    [`${pod}.typo`, [], answer('unread', /no Service typo selects/)],
+    [`${pod}.redis`, [], yes],
+    [`${pod}.redis.shop`, [], yes],
+    [`${pod}.redis.shop.svc.corp.example.`, [], yes],
+    [`${pod}.redis.other.svc`, [], yesBut(/other\.svc/)],
+    ['gateway', [], yesBut(/gateway:6379/)],
+    [pod, [ownService(6379)], yes],
+    [`${pod}.shop`, [ownService(6379)], yes],
+    [pod, [ownService(7000)], yesBut(/reach redis-\d:6379/)],
+    [pod, [withPodSpec({ dnsConfig: { searches: ['redis.shop.svc'] } })], yesBut(/reach redis/)],
+    [pod, [withPodSpec({ hostAliases: [{ hostnames: [pod] }] })], yesBut(/reach redis/)],
+    [pod, [withPodSpec({ hostAliases: [{ hostnames: ['db'] }] })], missing],
+  ])('is resolved by the search list: %s (%#)', async (ip, objects, expected) => {
+    const read = namespaceOf(announcing(masterAt, { ip }), { objects });
+    const servers = read.redises[0].servers.map((one) => ({
+      ...one,
+      pod: { ...one.pod, labels: { ...one.pod.labels, name: one.pod.name } },
+    }));
+    const result = await judgedTogether([namespaceWith('shop', read.objects, servers)]);
+    expect(result.redises[0].failover).toEqual(expected);
+    expect(ofState(result).some(({ id }) => id === 'announced-name-missing')).toBe(
+      expected.answer === 'unread',
+    );
+  });
+
+  test.each([
+    ['redis', yes],
+    ['nodes', answer('unread', /redis is not the serviceName or subdomain/)],
+  ])("needs the Service that is the pod's subdomain, here %s", async (subdomain, expected) => {
+    const read = namespaceOf(announcing(masterAt, { ip: `${pod}.redis` }));
+    const pods = [{ apiVersion: 'v1', kind: 'Pod', metadata: { name: pod }, spec: { subdomain } }];
+    const again = namespaceWith('shop', read.objects, read.redises[0].servers, pods);
+    expect((await judgedTogether([again])).redises[0].failover).toEqual(expected);
+  });
+});
+
+describe('whether new clients get in', () => {
+  const changedUsers = new Map([['acl|setuser', 1]]);
+  const open = { hasNoPassword: true, calls: changedUsers };
+  const rejecting = (received) => ({
+    info: { maxclients: '100', connected_clients: '10', rejected_connections: '4' },
+    later: { rejected_connections: '6', total_connections_received: received },
+  });
+  const told = (mode) => ({ ...open, settings: { 'protected-mode': mode } });
+  const containers = ['main', 'proxy'].map((name) => ({ name, state: 'running' }));
+  const withSidecar = { pod: podOf(0, { labels: { app: 'redis' }, containers }) };
+  const refused = answer('no', /refuses the clients of Service redis, with protected-mode/);
+  test.each([
+    ['a password', { calls: changedUsers }, yes],
+    ['no password', open, yesBut(/redis-0: protected-mode was not read/)],
+    ['unread users', { ...open, hasNoPassword: null }, yesBut(/protected-mode was not read/)],
+    ['replicas that got in under the same settings', { hasNoPassword: true }, yes],
+    ['rejections below maxclients', { ...open, ...rejecting('5') }, refused],
+    [
+      'rejections that maxclients may explain',
+      { ...open, ...rejecting('90') },
+      yesBut(/protected/),
+    ],
+    ['rejections despite a password', rejecting('5'), yes],
+    ['protected-mode no', told('no'), yes],
+    ['an older client', { ...told('yes'), server: { connections: { '10.9.9.9': 1 } } }, refused],
+    ['a sidecar', { ...told('yes'), server: withSidecar }, yesBut(/only a proxy/)],
+    [
+      'a listener on loopback',
+      { info: { listener0: 'name=tcp,bind=127.0.0.1,bind=-::1,port=6379' } },
+      answer('no', /bind 127\.0\.0\.1 -::1/),
+    ],
+    [
+      'no listener in INFO',
+      { calls: changedUsers, info: { listener0: '' } },
+      yesBut(/bind was not/),
+    ],
+  ])('with %s', async (_, change, expected) => {
+    expect(await failoverIn(sentinels, on(['redis-0'], change))).toEqual(expected);
+  });
+
+  test('counts for the successor too', async () => {
+    expect(await failoverIn(cluster, on([shards[replicaAt].pod], told('yes')))).toEqual(
+      answer('no', /once promoted.*protected-mode/),
+    );
   });
 });
 
@@ -278,6 +388,16 @@ test.each([
 });
 
 describe('a voter', () => {
+  test.each([
+    ['has forgotten the candidate', () => []],
+    ["lists the candidate as another master's replica", (line) => ({ ...line, masterId: 'other' })],
+  ])('of a Cluster that %s does not count', async (_, change) => {
+    expect(await failoverIn(listing([voterAt], change))).toEqual(
+      answer('no', /needs 2 votes, but only 1 of the other masters list it/),
+    );
+    expect((await failoverIn(listing([masterAt], change))).answer).not.toBe('no');
+  });
+
   const tilted = (at) => {
     const view = sentinelView(at, 0);
     return worldOf(0, { sentinels: [{ ...view, sentinel: { ...view.sentinel, tilt: true } }] });
