@@ -27,7 +27,7 @@ export function isOwnHost(redis: LiveRedis, { pod }: LiveServer, host: string): 
 }
 
 /** Where a node of a Redis Cluster sends the clients of its slots. */
-function clientAddress(live: LiveServer): Pick<ClusterNode, 'ip' | 'port'> | null {
+export function clientAddress(live: LiveServer): Pick<ClusterNode, 'ip' | 'port'> | null {
   const { server } = live.view;
   if (!server?.clusterEnabled) return null;
   const own = server.slots.flatMap(({ nodes }) => nodes).find(({ id }) => id === server.myId);

@@ -13,7 +13,13 @@ import { violationText } from '../../topology/violation-text/violation-text.ts';
 import type { Failover } from '../result.ts';
 import type { Neighbours } from '../rule.ts';
 import type { Subject } from '../subject.ts';
-import { isOwnHost, unjudgedAddresses, unresolvableNames, wrongAddress } from './addresses.ts';
+import {
+  clientAddress,
+  isOwnHost,
+  unjudgedAddresses,
+  unresolvableNames,
+  wrongAddress,
+} from './addresses.ts';
 import { admissionDoubt, loopbackOnly, newErrors, writeDoubt, writeRefusal } from './refusals.ts';
 import { type LiveShard, outagesIn, shardsIn } from './shards.ts';
 import {
@@ -65,8 +71,11 @@ export function failoverOf(redis: LiveRedis, { declared, all }: Neighbours): Fai
     ...(shards.length === 0 ? ['no server is known as its master'] : []),
   ];
   if (doubts.length > 0) return unread(doubts.join('; '));
-  const addresses = firstFew(unjudgedAddresses(redis), 3);
   const masters = shards.flatMap(({ master }) => master ?? []);
+  const unannounced = masters
+    .filter((one) => one.view.server?.clusterEnabled && !clientAddress(one))
+    .map(({ pod }) => `${pod.name}, which announces no address`);
+  const addresses = firstFew([...unjudgedAddresses(redis), ...unannounced], 3);
   const notJudged = [
     ...(addresses ? [`whether clients reach ${addresses}`] : []),
     ...byReason(masters, admissionDoubt).map((text) => `whether new clients get into ${text}`),

@@ -160,6 +160,12 @@ describe('the address that a Cluster node announces', () => {
     expect((await judged(cluster)).notes.join()).not.toContain('outside the pods');
   });
 
+  test('is not judged where CLUSTER SLOTS has none', async () => {
+    const { nodes } = shards[masterAt].server;
+    const world = changed(masterAt, () => ({ nodes }), announcing(masterAt, { ip: '' }));
+    expect(await failoverIn(world)).toEqual(yesBut(/announces no address/));
+  });
+
   const { pod } = shards[masterAt];
   const missing = answer('unread', /no Service is named/);
   const withPodSpec = (fields) => {
