@@ -219,11 +219,14 @@ describe.skipIf(lab.missing !== null || !hasKubectl)('the least user', { tags: '
           nodes.filter((pod) => pod !== replica),
           `redis-cli cluster forget ${ownId(replica)}`,
         ),
-      // The replica sends no MEET to a node that it knows.
+      // For a minute, gossip spreads the ban and undoes each MEET.
       () =>
         inPods(
-          nodes.filter((pod) => pod !== replica),
-          `redis-cli cluster meet ${ipOf(replica)} 6379`,
+          [first],
+          `for try in $(seq 30); do
+            redis-cli cluster meet ${ipOf(replica)} 6379; sleep 5
+            redis-cli cluster nodes | grep '^${ownId(replica)} .* slave ' && break
+          done`,
         ),
     ],
     [
