@@ -34,6 +34,7 @@ import { operatorAway } from './pods/operator-away.ts';
 import { podZero } from './pods/pod-zero.ts';
 import { proxyDelete } from './pods/proxy-delete.ts';
 import { replicaDelete } from './pods/replica-delete.ts';
+import { reusedAddress } from './pods/reused-address.ts';
 import { rollingRestart } from './pods/rolling-restart.ts';
 import { scale } from './pods/scale.ts';
 import { sentinelDelete } from './pods/sentinel-delete.ts';
@@ -54,6 +55,7 @@ const catalogue: Readonly<Record<FaultName, Fault>> = {
   'shard-delete': shardDelete,
   'all-delete': allDelete,
   'late-master': lateMaster,
+  'reused-address': reusedAddress,
   'pod-zero': podZero,
   'two-masters': twoMasters,
   'delete-with-claim': deleteWithClaim,

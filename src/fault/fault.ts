@@ -204,6 +204,8 @@ interface StepsWhileHeld {
   awaitClientsOfNewMaster(): Promise<void>;
   /** Releases every target but the last master, and waits until they have given that one up. */
   returnPeersFirst(): Promise<void>;
+  /** The same, and then starts a server of another shard with that master's old address. */
+  reuseAddress(): Promise<void>;
   /** Measures the dose and heals now, even if an overlapping fault goes on. */
   release(): Promise<void>;
 }
@@ -232,6 +234,8 @@ export interface FaultTraits extends DoseTraits {
   readonly byDesign?: readonly CheckId[];
   /** The first servers to return may lack writes, although no volume is lost. */
   readonly returnsOlderFiles?: true;
+  /** A server of another shard must get an old address of the first victim's shard. */
+  readonly reusesAddress?: true;
   /** The victim's volume is deleted too. */
   readonly takesClaim?: true;
   /** The fault is a restore drill: no claim excuses its failures, and its pods are confined. */

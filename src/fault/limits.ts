@@ -18,6 +18,10 @@ export const faultLimits: LimitsById<FaultName> = {
     'Proxies and Sentinels in pods of their own are not restarted if an operator owns their workload, or if it does not roll by itself.',
   ],
   'sentinel-delete': ['The Sentinel is not held, and no failover is forced while it is away.'],
+  'reused-address': [
+    'The fault is refused for an ordered StatefulSet, which starts no pod after one that is kept down. Such a cluster can still copy the wrong shard after a reboot.',
+    "An address belongs to a node, so the fault needs a server of another shard on a master's node. It is inconclusive if that server returns on another node, or if another pod takes the address first.",
+  ],
   'long-outage': [
     "Sentinels stay reachable. Operators, containers in the servers' pods and pods on the host's network are not refused.",
     'Only a Deployment whose rollout may surge gets a new pod, which stays until the run ends. One with a claim must have been seen connected.',

@@ -30,6 +30,8 @@ export interface BatteryEntry {
    * which hides every start script that assumes so.
    */
   readonly afterFailover?: true;
+  /** Needs two servers on one node, so the row has fewer nodes than a plan that keeps them apart. */
+  readonly sharesNodes?: true;
   /** A description, for a row that is not named after its fault. */
   readonly summary?: string;
   /** The row's steps, for a joint group on a Sentinel set-up with this many replicas. */
@@ -73,6 +75,7 @@ export const battery: readonly BatteryEntry[] = [
   { ...row('long-outage', 3), needsClient: true, optInWhenExisting: true },
   { ...row('all-delete', 3), risksData: true, afterFailover: true },
   { ...row('late-master', 3), risksData: true, needsFailover: true, afterFailover: true },
+  { ...row('reused-address', 3), risksData: true, needsFailover: true, sharesNodes: true },
   {
     ...row('master-delete', 1.5),
     id: 'pair-delete',

@@ -6,6 +6,7 @@ export const capabilitiesOf: Readonly<Record<ProviderName, ReadonlySet<Capabilit
   embedded: new Set<Capability>([
     'packet-delay',
     'hold',
+    'address-reuse',
     'claim-delete',
     'own-data',
     'process-signal',
@@ -19,6 +20,7 @@ export const capabilitiesOf: Readonly<Record<ProviderName, ReadonlySet<Capabilit
   kind: new Set<Capability>([
     'packet-delay',
     'hold',
+    'address-reuse',
     'claim-delete',
     'own-data',
     'process-signal',

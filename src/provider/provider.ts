@@ -14,6 +14,7 @@ import type { Disturbance, DisturbanceProof, Disturbed, PodRef } from './disturb
  */
 export type Capability =
   | 'hold'
+  | 'address-reuse'
   | 'claim-delete'
   | 'own-data'
   | 'process-signal'
@@ -34,6 +35,13 @@ export interface HoldRef {
   readonly pod: string;
   readonly uid: string;
   readonly finalizer: string;
+}
+
+/** The address that a stopped pod had on a node, for the next pod of this name. */
+export interface AddressOffer {
+  readonly ip: string;
+  readonly node: string;
+  readonly pod: string;
 }
 
 /** A Deployment whose number of pods was changed. */
@@ -365,6 +373,12 @@ export interface Provider extends LogReader {
     declared: readonly KubeObject[],
     signal: AbortSignal,
   ): Promise<AsyncDisposable | null>;
+  /**
+   * Until the result is disposed of, the pod gets this address when it starts on that node. On kind
+   * any pod that starts there first takes it. Needs `address-reuse`.
+   * @throws InfrastructureError when the address stays in use
+   */
+  offerAddress?(offer: AddressOffer, signal: AbortSignal): Promise<AsyncDisposable>;
   /** Brings the node back. Idempotent. */
   healNode?(node: string, signal: AbortSignal): Promise<void>;
   /**

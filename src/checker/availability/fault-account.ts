@@ -20,6 +20,7 @@ import { withBystanders } from '../structure/bystanders.ts';
 import { convergenceFindings, type Recovery, recoveryOf } from '../structure/convergence.ts';
 import { mergeResult } from '../structure/endpoint-result.ts';
 import { withFirstStep } from '../structure/first-step.ts';
+import { withForeignCopy } from '../structure/foreign-copy.ts';
 import { withPlainClients } from '../structure/plain-clients.ts';
 import { servicesThatRefuseWrites } from '../structure/refused-clients.ts';
 import { upgradeFinding } from '../structure/upgrade.ts';
@@ -74,7 +75,7 @@ export function faultAccounts(
       fault,
       recovery,
       victims,
-      findings: withStaleReplicas(run, fault, victims, found),
+      findings: withStaleReplicas(run, fault, victims, withForeignCopy(run, fault, found)),
     };
   });
 }

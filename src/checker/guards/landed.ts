@@ -2,7 +2,7 @@ import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { faultSequence } from '../../topology/plain-delete.ts';
-import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
+import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { stalledDuring } from './host-stalls.ts';
 
 /** How long a held pod must have no successor after its deletion, ms. */
@@ -73,10 +73,14 @@ export function landedFinding(run: RunIndex, fault: IndexedFault): Finding {
       `nothing proves that unsynced bytes were dropped: ${kept.detail}`,
     );
   }
+  const taken = traitsOf(fault).reusesAddress ? takenAddress(run, fault) : undefined;
+  if (taken === null)
+    return result('inconclusive', "no server of another shard got the master's old address");
   return result(
     'pass',
     [
       fault.landing?.detail ?? 'there was nothing to hit',
+      ...(taken ? [taken] : []),
       ...[...doses, ...disks].map(({ detail }) => detail),
     ].join('; '),
     stageLines(run, fault),
@@ -106,6 +110,18 @@ function releasedWhileProbe(
     .filter(({ atUs }) => atUs >= fault.beginUs && atUs <= (fault.releaseUs ?? fault.endUs))
     .flatMap(({ probes }) => probes)
     .some(({ pod, state }) => state === wanted && fault.targets.some((one) => one.pod === pod));
+}
+
+/** Says which pod got an old address of the first target's shard before the release; null if none did. */
+function takenAddress({ events }: RunIndex, fault: IndexedFault): string | null {
+  const { targets, beginUs, releaseUs, endUs } = fault;
+  const shard = targets[0]?.shard;
+  for (const { pod } of during(ofKind(events, 'pod'), { beginUs, endUs: releaseUs ?? endUs })) {
+    const owner = targets.find((one) => one.shard === shard && pod.ips.includes(one.ip));
+    if (owner && targets.some((one) => one.pod === pod.name && one.shard && one.shard !== shard))
+      return `${pod.name}, of another shard, got ${owner.ip}, the old address of ${owner.pod}`;
+  }
+  return null;
 }
 
 /** What the disk of each master showed after a fault that must drop unsynced bytes. */

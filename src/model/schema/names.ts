@@ -30,6 +30,7 @@ export const faultNames = [
   'shard-delete',
   'all-delete',
   'late-master',
+  'reused-address',
   'all-delete-with-claims',
   'pod-zero',
   'two-masters',

@@ -60,6 +60,8 @@ export interface AgentCalls {
   };
   delayRestart: { request: { pod: PodRef; container: string; delayMs: number }; reply: null };
   endRestartDelay: { request: PodRef; reply: null };
+  /** A null address withdraws the offer. */
+  offerAddress: { request: { pod: string; ip: string | null }; reply: null };
   release: { request: HoldRef; reply: null };
   disturb: {
     request: { pod: PodRef; name: string; disturbance: Disturbance; healAfterMs: number };

@@ -138,6 +138,14 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
     healNode: async (node, abort) => {
       await agent.call('healNode', { node }, abort);
     },
+    offerAddress: async ({ pod, ip }, abort) => {
+      await agent.call('offerAddress', { pod, ip }, abort);
+      return {
+        async [Symbol.asyncDispose]() {
+          if (!abort.aborted) await agent.call('offerAddress', { pod, ip: null }, abort);
+        },
+      };
+    },
     release: async (hold, abort) => {
       await agent.call('release', hold, abort);
     },

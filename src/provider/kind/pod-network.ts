@@ -8,20 +8,22 @@ import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { systemClock } from '../../platform/clock.ts';
 import type { Provider } from '../provider.ts';
+import { offerAddress } from './offer-address.ts';
 import { blockAddresses, confinePods, type Nodes, refusedConnections } from './pod-firewall.ts';
 
 /** A pod takes longer than this to start. */
 const servicePollMs = 500;
 
-/** The part of kind's provider that decides what the pods can reach. */
+/** The part of kind's provider that decides the pods' addresses, and what they can reach. */
 export function podNetwork(
   nodes: Nodes,
   connection: KubeConnection,
-): Required<Pick<Provider, 'confine' | 'readConfinement' | 'routeOwnAddresses'>> {
+): Required<Pick<Provider, 'confine' | 'readConfinement' | 'routeOwnAddresses' | 'offerAddress'>> {
   const everywhere = (kind: string, signal: AbortSignal): Promise<KubeObject[]> =>
     listResource(connection, null, { ...knownResource(kind), kind }, null, signal);
   let systemPods: readonly (string | undefined)[] = [];
   return {
+    offerAddress: (offer, signal) => offerAddress(nodes.runtime.program, offer, signal),
     async confine(signal) {
       await confinePods(nodes, signal);
       systemPods = (await everywhere('Pod', signal)).map(({ metadata }) => metadata.uid);

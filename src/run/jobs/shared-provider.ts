@@ -50,8 +50,8 @@ export function shareProvider(jobId: string, undo: UndoLog): SharedProvider {
       }
       const needed = featuresFor(plan, context);
       // The later runs keep a worker that one has added, which a single server does not notice.
-      if (plan.provider.nodes > nodes || needed.some((one) => !features.includes(one)))
-        await dispose();
+      const hasNodes = plan.provider.nodes === nodes || (plan.provider.nodes === 1 && nodes === 2);
+      if (!hasNodes || needed.some((one) => !features.includes(one))) await dispose();
       const previous = last;
       last = context;
       if (cluster && previous) {

@@ -9,6 +9,7 @@ import type { Plan } from '../../model/plan.ts';
 import { type BatteryEntry, battery } from '../../model/suite.ts';
 import type { RowResult } from '../../report/suite/suite.ts';
 import { declaredPodCount } from '../../source/parts/declared-pods.ts';
+import { nodesNeeded } from '../../source/scheduling/unschedulable.ts';
 import { type DeclaredFacts, faultObstacle, hasSentinels } from '../../source/target/fault-fit.ts';
 import { withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
 import { declareWorkloads } from '../applications/workloads/declare.ts';
@@ -42,7 +43,11 @@ export function chooseRows(
     .filter(({ id }) => only?.includes(id) ?? true)
     .map((entry) => {
       const named = only !== null;
-      const alone = withGroup(planOf(base, entry, facts), entry, facts);
+      const alone = withGroup(
+        planOf(withSharedNodes(base, entry, facts), entry, facts),
+        entry,
+        facts,
+      );
       const isAfterFailover = entry.afterFailover && canFailOverFirst(base, facts);
       const own = isAfterFailover ? withFailoverFirst(alone) : alone;
       const plan =
@@ -126,6 +131,18 @@ function withGroup(plan: Plan, { group }: BatteryEntry, facts: SetupFacts): Plan
   const [defaults] = stepsOf(plan.faults);
   const steps = group(replicaCount(facts)).map((step) => ({ ...defaults, ...step }));
   return { ...plan, faults: { ...plan.faults, failovers: null, steps } };
+}
+
+/** With at least two servers for each worker, the plan's own nodes will do. */
+function withSharedNodes(plan: Plan, { sharesNodes }: BatteryEntry, facts: SetupFacts): Plan {
+  const { zones: _, ...provider } = plan.provider;
+  const isSpread = 2 * (provider.nodes - 1) > replicaCount(facts) + 1;
+  // A step may rely on the nodes.
+  if (!sharesNodes || !isSpread || provider.reuseCluster || plan.setup.steps) return plan;
+  const { nodes = Infinity, zones } = nodesNeeded(facts.objects) ?? {};
+  return nodes < provider.nodes
+    ? { ...plan, provider: { ...provider, nodes, ...(zones && { zones }) } }
+    : plan;
 }
 
 function replicaCount({ objects, servers }: SetupFacts): number {

@@ -1,3 +1,5 @@
+import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -466,6 +468,29 @@ test.concurrent('a late master returns after its peers have flagged it', async (
       view?.server?.nodes.some(({ flags }) => flags.includes('master') && flags.includes('fail')),
   );
   expect(new Set(flagging.map(({ view }) => view.pod)).size).toBe(5);
+});
+
+test.concurrent('with one login for all shards, a reused address makes a replica copy another', {
+  tags: 'nightly',
+}, async () => {
+  using workspace = openWorkspace();
+  const manifests = join(workspace.dir, 'cluster.yaml');
+  const old = execFileSync('git', ['show', '9fa01e2d:manifests/cluster-hardened.yaml'], {
+    cwd: import.meta.dirname,
+  });
+  const secret = `{apiVersion: v1, kind: Secret, metadata: {name: redis-cluster-auth}, stringData: {password: ${randomUUID()}}}`;
+  writeFileSync(manifests, `${old}---\n${secret}\n`);
+  const { exitCode, stdout } = await runForVerdict(workspace, [
+    ...['run', '--provider', 'embedded', '--manifests', manifests, '--form', 'tool'],
+    ...['--fault', 'reused-address', '--claims', 'one-pod,all', '--rate', '60'],
+  ]);
+  expect(exitCode, stdout).toBe(1);
+  const { report } = readReport(workspace.reportDir);
+  expect(finding(report, 'fault-landed').observed).toContain('the old address of redis-cluster-');
+  expect(finding(report, 'replication-restored')).toMatchObject({
+    cause: { id: 'replica-copied-other-shard', confidence: 'shown' },
+    observed: expect.stringMatching(/redis-cluster-\d, a replica of slots .*, copied slots/),
+  });
 });
 
 test.concurrent('a zone of two workers: the tool paired across zones, so a replica takes over', {

@@ -70,7 +70,7 @@ describe.each(
     const rows = chooseRows(facts.plan, facts, only)
       .filter(({ obstacle }) => obstacle === null)
       .map(({ id, claimed, plan: { faults } }) => ({ id, claimed, faults }));
-    const added = ['late-master', 'all-reboot'];
+    const added = ['late-master', 'reused-address', 'all-reboot'];
     expect(rows.filter(({ id }) => !added.includes(id))).toEqual(
       JSON.parse(read('faults.json')).rows,
     );

@@ -1,6 +1,7 @@
 import * as remedies from '../../../remedy/remedies.ts';
 import { atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
 import { rewriteAddress } from '../../fixes/shared-advice.ts';
+import { foreignCopy } from '../../structure/foreign-copy.ts';
 import { type Cause, firstSymptom, has, type Matcher, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 
@@ -158,6 +159,33 @@ export const addressCauses = [
       summary: 'Check cluster-announce-ip, cluster-announce-port and cluster-announce-hostname',
       remedy: remedies.announcePodIp,
       // The evidence does not say which of the three is wrong.
+      at: inWorkload,
+    },
+  },
+  {
+    id: 'replica-copied-other-shard',
+    checks: [
+      'replication-restored',
+      'data-kept',
+      'counter-continuity',
+      'linearizable',
+      'jobs-processed',
+    ],
+    shownBy: 'A replica is in sync with a server of another shard, while it names its own master',
+    explanation:
+      "A replica dialled its master's old address, which a server of another shard had got, and replaced its data with that server's. If such a replica is elected, its shard loses every key",
+    headline: 'A replica copied another shard',
+    matches: (_, { events = [], fault, findings, check }) => {
+      const copy = fault && foreignCopy(events, fault);
+      // A copy that was never elected explains no loss.
+      if (!copy || !(copy.wasElected || check === 'replication-restored')) return false;
+      return (
+        findings.some(({ id, observed }) => id === check && observed === copy.text) || copy.text
+      );
+    },
+    fix: {
+      summary:
+        'Let each replica log in with a masteruser that only its own master knows, as login.sh does in the topology cluster-hardened',
       at: inWorkload,
     },
   },

@@ -14,6 +14,7 @@ import { type Cordoned, Disturbances } from './disturbances.ts';
 import { youngerOptionsIn } from './image/younger-options.ts';
 import type { Kubelet } from './kubelet/kubelet.ts';
 import type { NodeContext } from './kubelet/node-context.ts';
+import { isFinished } from './kubelet/pod-facts.ts';
 import { listSince, removeMatching } from './listing.ts';
 import { serveLoadBalancer, servePod } from './network/load-balancer.ts';
 import { labelNode } from './nodes.ts';
@@ -190,6 +191,12 @@ export function callHandlers(
     },
     healNode: async ({ node: name }) => {
       await kubelet.healNode(name);
+      return null;
+    },
+    offerAddress: ({ pod, ip }) => {
+      const owner = store.list('Pod').find((one) => one.status.podIP === ip && !isFinished(one));
+      if (owner) throw new InfrastructureError(`${ip} is still in use by ${owner.metadata.name}`);
+      node.podAddresses.offer(pod, ip);
       return null;
     },
     release: (hold) => {

@@ -25,6 +25,7 @@ import { holdAfterPromotion } from './hold-after-promotion.ts';
 import { confirmLanded } from './landing.ts';
 import { returnPeersFirst } from './peers-first.ts';
 import { measureAndRelease, releaseHolds } from './release.ts';
+import { reuseAddress } from './reuse-address.ts';
 
 /** Whose recovery a hold waits for. */
 interface Watched {
@@ -219,6 +220,7 @@ async function holdUntil(
     outlastLivenessProbes: () => outlastLivenessProbes(context, injected, landedUs),
     awaitClientsOfNewMaster: () => holdIfReplaced(context, watched, injected),
     returnPeersFirst: () => returnPeersFirst(context, injected),
+    reuseAddress: () => reuseAddress(context, injected),
     release: () => measureAndRelease(context, injected),
   });
   await awaitDuration();

@@ -7,41 +7,48 @@ import type { InjectedFault } from '../../injected-fault.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 
 /** A peer may wait for the master before it starts, as the later pods of an ordered StatefulSet do. */
-const startTimeoutMs = 60_000;
+export const startTimeoutMs = 60_000;
 
-/** Releases every stopped target but the last master, and outwaits the others' failure timeout. */
+/** Releases every stopped target but the last master and `kept`, and outwaits the others' failure timeout. */
 export async function returnPeersFirst(
   context: TopologyContext,
   injected: InjectedFault,
+  kept?: FaultTarget,
 ): Promise<void> {
   const { recorder, progress, clock, signal } = context;
   const { targets, holds, step, timing } = injected;
   const last = lastMaster(context, injected);
+  const staysDown = (one?: FaultTarget): boolean => one === last || one === kept;
   await Promise.all(
-    holds.flatMap((hold, at) => (targets[at] === last ? [] : hold.release(signal))),
+    holds.flatMap((hold, at) => (staysDown(targets[at]) ? [] : hold.release(signal))),
   );
   const isBack = ({ pod, uid }: FaultTarget): boolean =>
     [...recorder.world.views.values()].some(
       (view) => view.pod === pod && view.uid !== uid && view.server,
     );
   const absent = (): string =>
-    targets.flatMap((one) => (one === last || isBack(one) ? [] : one.pod)).join(', ');
-  const wait = {
-    what: `the peers of ${last?.pod} to start`,
-    timeoutMs: startTimeoutMs,
-    everyMs: 200,
-  };
-  await waitExcludingStalls(context, wait, () =>
-    absent() ? { done: false, seen: `no answer from ${absent()}` } : { done: true, value: null },
-  ).catch((error: unknown) => {
-    if (!(error instanceof DeadlineError)) throw error;
-  });
+    targets.flatMap((one) => (staysDown(one) || isBack(one) ? [] : one.pod)).join(', ');
+  await awaitAtMost(context, `the peers of ${last?.pod} to start`, startTimeoutMs, () => !absent());
   const lateMs = usualHoldMs(step, timing);
   const peers = absent() ? `${absent()} did not start without it` : 'its peers are back';
   const text = `holding the last master ${last?.pod} for ${formatMs(lateMs)} more; ${peers}`;
   recorder.record({ kind: 'note', text });
   progress.say(text);
   await clock.sleep(lateMs, signal);
+}
+
+/** Waits for something that a set-up need not do, so the deadline is no error. */
+export async function awaitAtMost(
+  context: TopologyContext,
+  what: string,
+  timeoutMs: number,
+  isDone: () => unknown,
+): Promise<void> {
+  await waitExcludingStalls(context, { what, timeoutMs, everyMs: 200 }, () =>
+    isDone() ? { done: true, value: null } : { done: false, seen: 'not yet' },
+  ).catch((error: unknown) => {
+    if (!(error instanceof DeadlineError)) throw error;
+  });
 }
 
 /** A hook may have handed the shard over while the pods stopped. */

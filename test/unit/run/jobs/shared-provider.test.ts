@@ -18,11 +18,11 @@ async function clustersOf(...runs) {
     });
   onTestFinished(() => spy.mockRestore());
   const shared = shareProvider('rjob', 'shared');
-  for (const { keep = 'never', objects = [], ...more } of runs) {
+  for (const { keep = 'never', objects = [], nodes = 1, ...more } of runs) {
     const context = { ...calmContext, undo: 'own', namespace: 'default', applied: objects };
     await shared.open(
       'kind',
-      { ...passed.plan, keep },
+      { ...passed.plan, keep, provider: { ...passed.plan.provider, nodes } },
       { say() {} },
       { ...context, needs: { objects }, ...more },
     );
@@ -40,6 +40,7 @@ test.each([
     { objects: [standard] },
     { objects: [standard] },
   ],
+  ['has a single worker', { nodes: 2 }, {}],
   ['loads more images', { clientImages: ['go'] }, {}],
 ])('two runs share a cluster if the first %s', async (_, first, second) => {
   expect(await clustersOf(first, second)).toBe(once);
@@ -53,6 +54,8 @@ test.each([
     { applied: [standard] },
   ],
   ['files on a node', { released: [object('PersistentVolume', 'data')] }, {}],
+  ['too many workers', { nodes: 7 }, {}],
+  ['too few workers', {}, { nodes: 2 }],
   ['another namespace', {}, { namespace: 'shop' }],
   ['a missing image', {}, { clientImages: ['go'] }],
   ['a network that is unfit for policies', {}, { objects: [object('NetworkPolicy', 'kv')] }],

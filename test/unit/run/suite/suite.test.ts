@@ -21,7 +21,7 @@ const workload = (kind: string, spec: object = {}): KubeObject => ({
   apiVersion: 'apps/v1',
   kind,
   metadata: { name: 'redis' },
-  spec: { volumeClaimTemplates: [{}], replicas: 6, ...spec },
+  spec: { volumeClaimTemplates: [{}], replicas: 6, podManagementPolicy: 'Parallel', ...spec },
 });
 
 const withPods = (name: string, labels: object, container: object): KubeObject => ({
@@ -85,6 +85,7 @@ describe('the choice of rows', () => {
     expect(rows.filter(({ claimed }) => !claimed).map(({ id }) => id)).toEqual([
       'all-delete',
       'late-master',
+      'reused-address',
       ...groups,
       'all-reboot',
     ]);
@@ -115,6 +116,22 @@ describe('the choice of rows', () => {
       );
     expect(skipped()).toEqual(expect.arrayContaining(['late-master', 'all-reboot']));
     expect(skipped(['late-master', 'all-reboot'])).toEqual(['all-reboot']);
+  });
+
+  test.each([
+    [{ nodes: 7, zones: 3 }, [1, undefined]],
+    [{ zones: 3 }, [4, 3]],
+    [{ nodes: 7, provider: 'kind', reuseCluster: 'rkc-dev' }, [7, undefined]],
+  ])('with %j, a reused address gets the nodes and zones %j', (values, expected) => {
+    const [{ plan }] = rowsOf(values, {}, ['reused-address']);
+    expect([plan.provider.nodes, plan.provider.zones]).toEqual(expected);
+  });
+
+  test("a reused address needs a Redis Cluster, and nodes that are not the user's", () => {
+    const why = (values, facts) => obstacles(rowsOf(values, facts))['reused-address'];
+    expect(why({ topology: 'sentinel' })).toContain('needs a Redis Cluster');
+    expect(why({ topology: 'standalone' })).toContain('needs a Redis Cluster');
+    expect(why(existing, { provider: 'kubeconfig' })).toContain('needs address-reuse');
   });
 
   test('a provider skips what it cannot inject', () => {
@@ -165,6 +182,7 @@ describe('the choice of rows', () => {
       'process-pause': expect.stringContaining('no replica can take over'),
       failover: expect.stringContaining('no replica can take over'),
       'late-master': expect.stringContaining('no replica can take over'),
+      'reused-address': expect.stringContaining('no replica can take over'),
     });
     expect(of(null)).toEqual({});
     expect(obstacles(rowsOf({}, { canFailOver: null }, ['process-pause']))).toEqual({});

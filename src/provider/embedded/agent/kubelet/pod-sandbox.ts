@@ -20,7 +20,7 @@ export async function sandboxFor(
       return await createSandbox({
         tools: node.tools,
         hostname: hostnameOf(pod),
-        ip: node.podAddresses.take(),
+        ip: node.podAddresses.take(pod.metadata.name),
         serial: node.nextSerial(),
         sharedProcesses: pod.spec.shareProcessNamespace === true,
       });

@@ -23,11 +23,12 @@ export function podMac(ip: string): string {
 }
 
 /**
- * Assigns addresses and never reuses one. If another pod answered at a dead pod's address, clusters
- * could merge (redis#6174), which would be another experiment.
+ * Assigns addresses and reuses one only when told to. Another pod at a dead pod's address is a
+ * fault of its own.
  */
 export class AddressPool {
   #next: number;
+  readonly #offers = new Map<string, string | null>();
   readonly #prefix: readonly number[];
   readonly #size: number;
 
@@ -42,7 +43,15 @@ export class AddressPool {
     this.#next = skip;
   }
 
-  take(): string {
+  /** The next address of this taker; null withdraws the offer. */
+  offer(taker: string, ip: string | null): void {
+    this.#offers.set(taker, ip);
+  }
+
+  take(taker = ''): string {
+    const offered = this.#offers.get(taker);
+    this.#offers.delete(taker);
+    if (offered) return offered;
     if (this.#next >= this.#size) {
       throw new InfrastructureError(
         `all ${this.#size} addresses of ${this.#prefix.join('.')} were used in this run`,
