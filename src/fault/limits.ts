@@ -21,6 +21,7 @@ export const faultLimits: LimitsById<FaultName> = {
   'reused-address': [
     'The fault is refused for an ordered StatefulSet, which starts no pod after one that is kept down. Such a cluster can still copy the wrong shard after a reboot.',
     "An address belongs to a node, so the fault needs a server of another shard on a master's node. It is inconclusive if that server returns on another node, or if another pod takes the address first.",
+    'A server with the old address that is not in sync within four times the failure timeout cannot be copied, so the fault can miss the defect in a cluster that regroups slowly. A longer `--away` gives it more time.',
   ],
   'long-outage': [
     "Sentinels stay reachable. Operators, containers in the servers' pods and pods on the host's network are not refused.",

@@ -3,7 +3,7 @@ import { traitsOf } from '../../fault/catalogue.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { NodeView } from '../../model/view.ts';
-import { ownLine } from '../../topology/cluster/owner.ts';
+import { parseAddress } from '../../redis/address.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 
 interface ForeignCopy {
@@ -19,7 +19,7 @@ export function foreignCopy(
 ): ForeignCopy | null {
   const shardOf = (id: string | null | undefined) =>
     expectation.shards.find(({ members }) => members.includes(id ?? ''))?.name;
-  const ipOf = ({ address }: NodeView) => address.replace(/^\[|\]?:\d+$/g, '');
+  const ipOf = ({ address }: NodeView) => parseAddress(address).host;
   const copyText = (replica: NodeView, source: NodeView): string | null => {
     if (!replica.server || !source.server) return null;
     const { masterHost, masterPort, masterLink } = replica.server.replication;
@@ -31,7 +31,8 @@ export function foreignCopy(
     const own = shardOf(replica.server.myId);
     const other = shardOf(source.server.myId);
     // A replica that migrates to another shard names its new master.
-    const isMeant = shardOf(ownLine(replica.server)?.masterId) !== own;
+    const myself = replica.server.nodes.find(({ flags }) => flags.includes('myself'));
+    const isMeant = shardOf(myself?.masterId) !== own;
     return (masterLink === 'up' || isListed) && own && other && own !== other && !isMeant
       ? `${replica.pod}, a replica of slots ${own}, copied slots ${other} from ${source.pod} at ${masterHost}`
       : null;

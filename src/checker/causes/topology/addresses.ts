@@ -177,11 +177,10 @@ export const addressCauses = [
     headline: 'A replica copied another shard',
     matches: (_, { events = [], fault, findings, check }) => {
       const copy = fault && foreignCopy(events, fault);
-      // A copy that was never elected explains no loss.
-      if (!copy || !(copy.wasElected || check === 'replication-restored')) return false;
-      return (
-        findings.some(({ id, observed }) => id === check && observed === copy.text) || copy.text
-      );
+      if (!copy) return false;
+      if (findings.some(({ id, observed }) => id === check && observed === copy.text)) return true;
+      // A copy that was never elected explains no other failure.
+      return copy.wasElected && copy.text;
     },
     fix: {
       summary:

@@ -44,6 +44,7 @@ const migrated = answer(31_000, 3, 3, { masterHost: ipOf(1) }, (server) => ({
   ...server,
   nodes: server.nodes.map((one) => (one.id === idOf(3) ? { ...one, masterId: idOf(1) } : one)),
 }));
+const elected = answer(40_000, 3, 3, { role: 'master', masterHost: null });
 const copy = 'redis-3, a replica of slots 0-5460, copied slots 5461-10922 from redis-4 at 10.0.0.1';
 const restored = { ...failed('replication-restored'), verdict: 'pass' };
 
@@ -53,12 +54,12 @@ describe('a replica that copies another shard', () => {
     ['the neighbour is seen later', [linked, answer(32_000, 4, 0)]],
     ['only the neighbour says so', [dialling, listing('online')]],
   ])('fails the fault and is the cause, when %s', (_, events) => {
-    expect(withForeignCopy(runIndexOf(events), fault, [restored])).toMatchObject([
-      { verdict: 'fail', observed: copy },
-    ]);
+    const findings = withForeignCopy(runIndexOf(events), fault, [restored]);
+    expect(findings).toMatchObject([{ verdict: 'fail', observed: copy }]);
+    expect(causeOf(findings[0], { fault, events, findings })).toBe('replica-copied-other-shard');
+    expect(causeOf(failed('replication-restored'), { fault, events })).toBeNull();
     expect(causeOf(failed('data-kept'), { fault, events })).toBeNull();
-    const elected = [...events, answer(40_000, 3, 3, { role: 'master', masterHost: null })];
-    expect(explained(failed('data-kept'), { fault, events: elected })).toMatchObject({
+    expect(explained(failed('data-kept'), { fault, events: [...events, elected] })).toMatchObject({
       cause: { id: 'replica-copied-other-shard', confidence: 'shown' },
       explanation: expect.stringContaining(copy),
     });
@@ -72,7 +73,7 @@ describe('a replica that copies another shard', () => {
     ['the neighbour has gone', [neighbour, at(30_500, { kind: 'pod-gone', uid: 'uid-4' }), linked]],
   ])('is not found when %s', (_, events) => {
     expect(withForeignCopy(runIndexOf(events), fault, [restored])).toEqual([restored]);
-    expect(causeOf(failed('replication-restored'), { fault, events })).toBeNull();
+    expect(causeOf(failed('data-kept'), { fault, events: [...events, elected] })).toBeNull();
   });
 
   test('is allowed where any loss is', () => {
