@@ -30,8 +30,8 @@ function sh(script: string, cwd: string, variables = {}) {
 
 describe.each([
   ['cluster-hardened', 'start.sh', ['pair-delete', 'successor-delete', 'resync-delete']],
-  ['sentinel-hardened', 'redis.sh', []],
-] as const)('%s', (topology, startScript, onlyForSentinels) => {
+  ['sentinel-hardened', 'redis.sh', ['reused-address']],
+] as const)('%s', (topology, startScript, onlyForOthers) => {
   const flags = ['--provider', 'embedded', '--topology', topology, '--zones', '3', '--rate', '60'];
 
   test.concurrent('hands over without a loss, with a password that needs quoting', async () => {
@@ -66,8 +66,8 @@ describe.each([
     expect(
       others.map(({ id }) => id),
       stdout,
-    ).toEqual(['sentinel-delete', 'long-outage', ...onlyForSentinels]);
-    for (const { id, figures } of rows.filter((row) => /delete|drain|rolling|late/.test(row.id))) {
+    ).toEqual(['sentinel-delete', 'long-outage', ...onlyForOthers]);
+    for (const { id, figures } of rows.filter((row) => /delete|drain|rolling|late|reused/.test(row.id))) {
       if (figures) expect(figures.lost, id).toBe(0);
     }
   });
