@@ -40,7 +40,7 @@ export const memoryRequestRule: LintRule = {
   fix: {
     summary: 'Request the memory that the server needs at its peak, including a fork',
     snippet: yaml(
-      "# in the server's container; an example for 512 MiB of data",
+      '# in the container; an example for 512 MiB of data',
       'resources:',
       '  requests: {memory: 1Gi}',
     ),

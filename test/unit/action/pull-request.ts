@@ -20,10 +20,11 @@ export type Files = Readonly<Record<string, string | null>>;
 
 export const base = '.redis-chaos-base';
 export const workflow = '.github/workflows/redis-chaos.yml';
+/** A server of which lint has no warning. */
 export const redis = readFileSync(
   join(import.meta.dirname, '../../fixtures/upgrade/standalone.yaml'),
   'utf8',
-);
+).replace('      volumes:', '          resources: {requests: {memory: 64Mi}}\n$&');
 
 interface Options {
   readonly inputs?: Readonly<Record<string, string>>;
