@@ -44,9 +44,9 @@ function failureText(report: Report, failed: readonly Finding[]): string {
   const broken = first('precondition', 'structure');
   const noticed = first('data', 'service');
   const emptied = first('data') ? emptiedText(faults) : null;
-  const text = [broken ? wordsOf(broken) : emptied, noticed ? wordsOf(noticed) : null]
-    .filter((part) => part !== null)
-    .join('. ');
+  // One cause may give both findings its headline.
+  const parts = new Set([broken ? wordsOf(broken) : emptied, noticed ? wordsOf(noticed) : null]);
+  const text = [...parts].filter((part) => part !== null).join('. ');
   const named = [broken, noticed].filter(
     (one) => one !== undefined && one.id !== 'topology-formed',
   );

@@ -1,5 +1,6 @@
 import { startAllowance } from '../../../expectations/start-allowance.ts';
 import { textsByKey } from '../../../kube/resolved/objects.ts';
+import type { PodState } from '../../../model/kube/pod.ts';
 import type { Target } from '../../../pod/observer/observer-protocol.ts';
 import { storedManifests } from '../../../redact/stored-manifests.ts';
 import { authorityOf } from '../../../redis/address.ts';
@@ -169,9 +170,13 @@ const maxPauseMs = 2000;
 function targetsOf(context: Pick<RunContext, 'recorder' | 'setup'>): Target[] {
   const { world } = context.recorder;
   const live = new Set(liveServerPods(world).map((pod) => pod.uid));
+  const taken = new Set(liveServerPods(world).flatMap((pod) => pod.ips));
+  // Another server would answer in the name of a stopped pod whose address it has got.
+  const isReplaced = ({ ips, containers }: PodState): boolean =>
+    ips.some((ip) => taken.has(ip)) && containers.every(({ state }) => state !== 'running');
   return [...world.pods.values()]
     .filter(({ part }) => part === 'redis' || part === 'sentinel')
-    .filter(({ pod }) => live.has(pod.uid) || pod.terminating)
+    .filter(({ pod }) => live.has(pod.uid) || (pod.terminating && !isReplaced(pod)))
     .flatMap(({ part, pod }): Target[] => {
       const server = part === 'redis' ? serverOf(pod, context.setup.redisPorts) : null;
       const sentinel = sentinelOf(pod, context.setup);

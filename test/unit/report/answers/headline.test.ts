@@ -155,3 +155,10 @@ test('the report names the supplied settings that were not judged', () => {
   expect(textWith(['the variable TUNING'])).toContain('the variable TUNING was not judged');
   expect(textWith(undefined)).not.toContain('got the settings');
 });
+
+test('two failures with the same headline say it once', () => {
+  const checks = ['replication-restored', 'data-kept'].map((id) =>
+    findingOf({ id, verdict: 'fail', headline: 'A replica copied another shard' }),
+  );
+  expect(headline(reportOf({ verdict: 'fail', checks }))).toBe('A replica copied another shard');
+});

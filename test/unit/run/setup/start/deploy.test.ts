@@ -63,3 +63,25 @@ test('retries the targets until the observer accepts them', async () => {
   await settled();
   expect(told).toHaveLength(times + 1);
 });
+
+test.each([
+  ['stopped', 'terminated', ipOf(1), ['uid-2']],
+  ['stopped, beside a pod with another address,', 'terminated', ipOf(2), ['uid-1', 'uid-2']],
+  ['still running', 'running', ipOf(1), ['uid-1', 'uid-2']],
+])(
+  'a deleted pod that is %s is polled unless another has its address',
+  async (_, state, ip, uids) => {
+    const time = clock();
+    const recorder = openRecorder(time, 0, { write: () => {} });
+    const setup = { redisPorts: new Map([['redis', 6379]]), sentinelPorts: new Map() };
+    const { signal } = new AbortController();
+    const old = { ...pod(1).pod, ips: [ipOf(1)], terminating: true };
+    const containers = old.containers.map((one) => ({ ...one, state }));
+    recorder.record({ ...pod(1), pod: { ...old, containers } });
+    recorder.record({ ...pod(2), pod: { ...pod(2).pod, ips: [ip] } });
+    const told = Promise.withResolvers();
+    const stop = followPods({ recorder, setup, clock: time, signal }, { setTargets: told.resolve });
+    expect((await told.promise).map(({ uid }) => uid)).toEqual(uids);
+    stop();
+  },
+);
