@@ -21,7 +21,13 @@ export interface ClusterNode {
 export interface SlotRange {
   readonly from: number;
   readonly to: number;
-  readonly nodes: readonly { readonly ip: string; readonly port: number; readonly id: string }[];
+  readonly nodes: readonly {
+    readonly ip: string;
+    readonly port: number;
+    readonly id: string;
+    /** Clients get `?`, because host names are preferred and this node announces none. */
+    readonly lacksHostname?: true;
+  }[];
 }
 
 /** INFO replication of one server, without the counters that change all the time. */

@@ -34,7 +34,9 @@ function parseRange(entry: unknown, index: number): SlotRange {
       if (!(typeof host === 'string' || host === null) || !isPort(port) || typeof id !== 'string') {
         return fail('expected [endpoint, port, id]');
       }
-      return { ip: host === null || host === '?' ? '' : host, port, id };
+      return host === '?'
+        ? { ip: '', port, id, lacksHostname: true }
+        : { ip: host ?? '', port, id };
     }),
   };
 }

@@ -37,6 +37,9 @@ export function clientAddress(live: LiveServer): Pick<ClusterNode, 'ip' | 'port'
 
 /** Why the address that a node of a Redis Cluster gives to clients does not lead to the node. */
 export function wrongAddress(redis: LiveRedis, server: LiveServer): string | null {
+  const listed = server.view.server?.slots.flatMap(({ nodes }) => nodes) ?? [];
+  if (listed.some(({ id, lacksHostname }) => lacksHostname && id === server.view.server?.myId))
+    return 'it sends clients to the host ?, because it prefers host names and has no cluster-announce-hostname';
   const announced = clientAddress(server);
   if (!announced) return null;
   const { view, workload } = server;

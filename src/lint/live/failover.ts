@@ -34,6 +34,7 @@ import {
   isUp,
   layoutName,
   no,
+  refusesLogin,
   sentinelEntries,
   serversOf,
   splitBrains,
@@ -148,7 +149,10 @@ function replicaObstacle(
     const hint = loginHint(inSync) || addressHint(redis, online ?? []);
     return no(`no replica of ${name} is listed as up${hint}`);
   }
-  const refusals = free.flatMap((one) => whyUseless(redis, one, maxInSync) ?? []);
+  // A link that is open says nothing of the next login.
+  const followersOf = (one: LiveServer): number =>
+    maxInSync - 1 - inSync.filter((other) => other !== one && refusesLogin(one, other)).length;
+  const refusals = free.flatMap((one) => whyUseless(redis, one, followersOf(one)) ?? []);
   if (refusals[0] && areAllRead && refusals.length === free.length) return no(refusals[0]);
   if (!master || !online) return unread(`${name} was not read`);
   if (isSuspected(redis, master))
@@ -200,7 +204,7 @@ function syncHint(master: LiveServer | undefined): string {
 }
 
 /** Why the choice of this replica would give no master that takes writes. */
-function whyUseless(redis: LiveRedis, replica: LiveServer, maxInSync: number): string | null {
+function whyUseless(redis: LiveRedis, replica: LiveServer, followers: number): string | null {
   const { pod, state } = replica;
   if (!state) return null;
   const refusal =
@@ -208,8 +212,8 @@ function whyUseless(redis: LiveRedis, replica: LiveServer, maxInSync: number): s
   if (refusal) return `once promoted, ${pod.name} would take no writes, because ${refusal}`;
   const { 'min-replicas-to-write': told = 0, 'min-replicas-max-lag': lagS } = state.settings;
   const isUnread = hasUnreadFence(state);
-  if (lagS !== '0' && (isUnread ? 1 : Number(told)) >= maxInSync) {
-    return `once promoted, ${pod.name} would refuse writes, because min-replicas-to-write is ${isUnread ? 'set' : told} and it would have ${quantity(maxInSync - 1, 'replica')}`;
+  if (lagS !== '0' && (isUnread ? 1 : Number(told)) > Math.max(0, followers)) {
+    return `once promoted, ${pod.name} would refuse writes, because min-replicas-to-write is ${isUnread ? 'set' : told} and it would have ${quantity(followers, 'replica')}`;
   }
   return layoutName(redis) !== 'cluster' && state.deniesCommands.length > 0
     ? `${pod.name} denies ${state.deniesCommands.join(', ').toUpperCase()}, which a Sentinel sends to promote it`

@@ -17,6 +17,7 @@ import {
   gapIn,
   hasElections,
   isMaster,
+  refusesLogin,
   serversOf,
   topologyIn,
 } from './state.ts';
@@ -73,10 +74,8 @@ function refusedLogins(redis: LiveRedis): readonly string[] {
     ...(swaps ? [{ from: master, to: replica }] : []),
   ]);
   return links.flatMap(({ from, to }) => {
-    const { sends } = from.state;
-    const accepted = sends && to.state.accepts.get(sends.user);
-    if (!accepted || accepted === 'any' || accepted.includes(sends.digest ?? '')) return [];
-    const what = sends.digest === null ? 'no password' : 'a wrong password';
+    if (!refusesLogin(to, from)) return [];
+    const what = from.state.sends?.digest === null ? 'no password' : 'a wrong password';
     return `as a replica of ${to.pod.name}, ${from.pod.name} would send ${what}`;
   });
 }

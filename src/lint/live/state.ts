@@ -72,6 +72,13 @@ export function ownNode({ view }: LiveServer): ClusterNode | undefined {
   return view.server?.nodes.find(({ flags }) => flags.includes('myself'));
 }
 
+/** Whether a server is known to refuse the login that another would send as its replica. */
+export function refusesLogin(master: LiveServer, { state }: LiveServer): boolean {
+  const sends = state?.sends;
+  const accepted = sends && master.state?.accepts.get(sends.user);
+  return !!accepted && accepted !== 'any' && !accepted.includes(sends.digest ?? '');
+}
+
 export function isBarred(replica: LiveServer): boolean {
   const own = ownNode(replica);
   return own ? own.flags.includes('nofailover') : replica.view.server?.replication.barred === true;

@@ -160,6 +160,13 @@ describe('the address that a Cluster node announces', () => {
     expect((await judged(cluster)).notes.join()).not.toContain('outside the pods');
   });
 
+  test('is wrong where a master prefers host names and announces none', async () => {
+    const { nodes } = shards[masterAt].server;
+    const unnamed = announcing(masterAt, { ip: '', lacksHostname: true });
+    const world = changed(masterAt, () => ({ nodes }), unnamed);
+    expect(await failoverIn(world)).toEqual(answer('no', /no cluster-announce-hostname/));
+  });
+
   test('is not judged where CLUSTER SLOTS has none', async () => {
     const { nodes } = shards[masterAt].server;
     const world = changed(masterAt, () => ({ nodes }), announcing(masterAt, { ip: '' }));
@@ -445,4 +452,14 @@ test('a master without a replica in sync tells of disconnections at the buffer l
     );
   expect(await after('77')).toEqual(answer('no', /80 full syncs and 77 disconnections/));
   expect(await after('0')).toEqual(answer('no', /no replica in sync$/));
+});
+
+test.each([
+  ['old', '1', answer('no', /min-replicas-to-write is 1 and it would have 0 replicas/)],
+  ['old', '0', yes],
+  ['present', '1', yes],
+])('replicas with the %s password and a fence of %s', async (digest, count, expected) => {
+  const settings = { 'min-replicas-to-write': count };
+  const setup = on(['redis-1', 'redis-2'], { settings, sends: { user: 'default', digest } });
+  expect(await failoverIn(sentinels, setup)).toEqual(expected);
 });

@@ -29,7 +29,12 @@ describe('CLUSTER SLOTS', () => {
 
   it.each([[null], ['?'], ['']])('reads the open endpoint %j as none', (endpoint) => {
     const [range] = parseClusterSlots([[0, 1, [endpoint, 6379, 'aa', ['hostname', 'x']]]]);
-    expect(range?.nodes[0]).toEqual({ ip: '', port: 6379, id: 'aa' });
+    expect(range?.nodes[0]).toEqual({
+      ip: '',
+      port: 6379,
+      id: 'aa',
+      ...(endpoint === '?' && { lacksHostname: true }),
+    });
   });
 
   it.each([
