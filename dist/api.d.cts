@@ -12,7 +12,7 @@ export type ChangeOptions = {
   /** As `lint --base`: runs nothing. */
   readonly lintOnly?: boolean | undefined;
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
@@ -105,7 +105,7 @@ export type ChangeResult = {
       };
       /** The command that would show the effect in a running set-up. */
       readonly confirm: string;
-      /** For a client or a directive's name, in a comparison: whether the first release lacks it. */
+      /** For a client, a directive or an advisory rule, in a comparison: whether the first release lacks it. */
       readonly isNew?: boolean | undefined;
     }>;
     readonly servers: ReadonlyArray<{
@@ -208,6 +208,7 @@ export type ChangeResult = {
     } | {
       readonly kind: "exporter-wrong";
       readonly up: boolean | null;
+      readonly beforeFault?: boolean | undefined;
     } | {
       readonly kind: "follows-itself";
       readonly pod: string;
@@ -631,7 +632,7 @@ export type ChangeResult = {
     }> | undefined;
     /** What the check left out. Reports list these under `notJudged`, not here. */
     readonly exemptions?: ReadonlyArray<{
-      readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-policy" | "route-unknown" | "route-untimed" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
+      readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-policy" | "route-unknown" | "route-untimed" | "stand-in-input" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
       readonly subject: {
         readonly kind: "address" | "channel" | "data" | "group" | "page" | "probe" | "worker" | "workload";
         readonly name: string;
@@ -950,7 +951,7 @@ export type EditsOptions = {
   /** The names of the objections that a person accepts. */
   readonly accept?: ReadonlyArray<string> | undefined;
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
@@ -981,7 +982,7 @@ export type EditsOptions = {
   readonly base: string;
 };
 
-export type FaultName = "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage";
+export type FaultName = "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage";
 
 export type FixOptions = {
   /** Edits the files, if the patch is verified and needs no migration. */
@@ -991,7 +992,7 @@ export type FixOptions = {
   /** Patches only these: `cure`, and the ids of lint rules, causes and warnings. */
   readonly only?: ReadonlyArray<string> | undefined;
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
@@ -1209,7 +1210,7 @@ export type LintFinding = {
   };
   /** The command that would show the effect in a running set-up. */
   readonly confirm: string;
-  /** For a client or a directive's name, in a comparison: whether the first release lacks it. */
+  /** For a client, a directive or an advisory rule, in a comparison: whether the first release lacks it. */
   readonly isNew?: boolean | undefined;
 };
 
@@ -1284,6 +1285,8 @@ export type LiveResult = {
       readonly answer: "no" | "none" | "not-judged" | "unread" | "yes";
       /** Null for `yes`. */
       readonly reason: null | string;
+      /** The steps of a write that a `yes` does not cover. Left out if there is none. */
+      readonly notJudged?: ReadonlyArray<string> | undefined;
     };
     /** Whether one of its workloads has not yet replaced all pods of an earlier revision. */
     readonly rolling: boolean;
@@ -1387,7 +1390,7 @@ export type Report = {
   readonly checks: ReadonlyArray<CheckResult>;
   readonly superseded?: ReadonlyArray<CheckResult> | undefined;
   readonly notJudged?: ReadonlyArray<{
-    readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-policy" | "route-unknown" | "route-untimed" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
+    readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-policy" | "route-unknown" | "route-untimed" | "stand-in-input" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
     readonly check: CheckId;
     readonly subject: {
       readonly kind: "address" | "channel" | "data" | "group" | "page" | "probe" | "worker" | "workload";
@@ -2341,7 +2344,7 @@ export type Report = {
 
 export type RunOptions = {
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;

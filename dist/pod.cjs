@@ -215,15 +215,17 @@ address2),connectTimeoutMs:2e3,commandTimeoutMs:timeoutMs});try{return await use
 String(await call(connection,["INFO","replication"]))).get("replication")?.get("role")==="master"}async function*keysWithPrefix(connection,prefix){let cursor="0";
 do{let argv=["SCAN",cursor,"MATCH",`*${prefix}*`,"COUNT",String(pageKeys)],[next,names]=await call(connection,argv),keys=names.filter(name=>hasKeyPrefix(name,prefix));
 keys.length>0&&(yield keys),cursor=String(next)}while(cursor!=="0")}async function call(connection,argv){let[reply=null]=await connection.pipeline([argv]);if(reply instanceof
-Error)throw reply;return reply}var timeoutMs2=1e3;async function startExporter(env){let login2=loginsOf(env).data,ports2={low:1,high:65535},address2={host:env.REDIS_HOST||"127.0.0.1",port:integer(
-env,"REDIS_PORT",6379,ports2)},info=()=>withConnection({...login2,address:address2},timeoutMs2,one2=>one2.send(["INFO"]).then(String));return serveHttp(async(request4,response)=>{
-if(request4.url==="/"||request4.url==="/health")return sendText(response,200,`ok
+Error)throw reply;return reply}var noRedisUp="no redis_up",refusedInputMark="the stand-in does not support ";var timeoutMs2=1e3;async function startExporter(env){let port=integer(env,"PORT",9121,{low:0,high:65535});if(env.REFUSED_INPUT){let text2=`# ${refusedInputMark}${env.
+REFUSED_INPUT}
+`;return serveHttp(async(_,response)=>sendText(response,200,text2),port)}let login2=loginsOf(env).data,ports2={low:1,high:65535},address2={host:env.REDIS_HOST||
+"127.0.0.1",port:integer(env,"REDIS_PORT",6379,ports2)},info=()=>withConnection({...login2,address:address2},timeoutMs2,one2=>one2.send(["INFO"]).then(String));
+return serveHttp(async(request4,response)=>{if(request4.url==="/"||request4.url==="/health")return sendText(response,200,`ok
 `);if(request4.url!=="/metrics")return sendText(response,404,`GET /metrics
-`);sendText(response,200,metricsOf(await info().catch(()=>null)))},integer(env,"PORT",9121,{low:0,high:65535}))}function metricsOf(info){let lines=["# TYPE redi\
-s_up gauge",`redis_up ${info===null?0:1}`];if(info!==null){let fields2=new Map([...parseInfo(info).values()].flatMap(section=>[...section])),role=fields2.get("r\
-ole")??"unknown",version=fields2.get("valkey_version")??fields2.get("redis_version")??"unknown";lines.push("# TYPE redis_instance_info gauge",`redis_instance_in\
-fo{role="${role}",redis_version="${version}"} 1`,"# TYPE redis_connected_slaves gauge",`redis_connected_slaves ${Number(fields2.get("connected_slaves")??0)}`);let link=fields2.
-get("master_link_status");link!==void 0&&lines.push("# TYPE redis_master_link_up gauge",`redis_master_link_up ${link==="up"?1:0}`)}return`${lines.join(`
+`);sendText(response,200,metricsOf(await info().catch(()=>null)))},port)}function metricsOf(info){let lines=["# TYPE redis_up gauge",`redis_up ${info===null?0:1}`];
+if(info!==null){let fields2=new Map([...parseInfo(info).values()].flatMap(section=>[...section])),role=fields2.get("role")??"unknown",version=fields2.get("valke\
+y_version")??fields2.get("redis_version")??"unknown";lines.push("# TYPE redis_instance_info gauge",`redis_instance_info{role="${role}",redis_version="${version}\
+"} 1`,"# TYPE redis_connected_slaves gauge",`redis_connected_slaves ${Number(fields2.get("connected_slaves")??0)}`);let link=fields2.get("master_link_status");link!==
+void 0&&lines.push("# TYPE redis_master_link_up gauge",`redis_master_link_up ${link==="up"?1:0}`)}return`${lines.join(`
 `)}
 `}var import_node_crypto5=require("node:crypto");var slotCount=16384,encoder=new TextEncoder,crcTable=Uint16Array.from({length:256},(_,byte)=>{let crc=byte<<8;for(let bit=0;bit<8;bit++)crc=crc&32768?crc<<1^4129:
 crc<<1;return crc&65535});function crc16(bytes){let crc=0;for(let byte of bytes)crc=(crc<<8^(crcTable[crc>>8^byte]??0))&65535;return crc}function hashTag(key){let open=key.
@@ -260,8 +262,8 @@ rejected",value:null,errorClass,redirect:null}),unknown=errorClass=>({outcome:"i
 map(parseRange)}function parseRange(entry,index){let fail=what=>{throw new InfrastructureError(`CLUSTER SLOTS entry ${index}: ${what} in ${replyText(entry)}`)};
 if(!Array.isArray(entry))return fail("expected a list");let[from,to,...nodes]=entry;return!isSlot(from)||!isSlot(to)||from>to?fail("expected a slot range 0..163\
 83"):nodes.length===0?fail("expected at least one node"):{from,to,nodes:nodes.map(node=>{let[host,port,id=""]=Array.isArray(node)?node:[];return!(typeof host=="\
-string"||host===null)||!isPort(port)||typeof id!="string"?fail("expected [endpoint, port, id]"):{ip:host===null||host==="?"?"":host,port,id}})}}var isSlot=value=>Number.
-isInteger(value)&&Number(value)>=0&&Number(value)<slotCount,isPort=value=>Number.isInteger(value)&&Number(value)>=0&&Number(value)<=65535;var import_promises=require("node:dns/promises");async function askAtSeed(seed,options,ask3){for(let address2 of await resolve(seed)){let connection=await openConnection({...options,address:address2}).catch(()=>null);
+string"||host===null)||!isPort(port)||typeof id!="string"?fail("expected [endpoint, port, id]"):host==="?"?{ip:"",port,id,lacksHostname:!0}:{ip:host??"",port,id}})}}
+var isSlot=value=>Number.isInteger(value)&&Number(value)>=0&&Number(value)<slotCount,isPort=value=>Number.isInteger(value)&&Number(value)>=0&&Number(value)<=65535;var import_promises=require("node:dns/promises");async function askAtSeed(seed,options,ask3){for(let address2 of await resolve(seed)){let connection=await openConnection({...options,address:address2}).catch(()=>null);
 if(!connection)continue;let found2=await ask3(connection).finally(()=>connection.close());if(found2!==null)return found2}return null}async function resolve({host,
 port}){try{return(await(0,import_promises.lookup)(host,{all:!0})).slice(0,8).map(({address:address2})=>({host:address2,port}))}catch{return[]}}async function discoverSlots(connections,seed,options){for(let connection of connections){let found2=await ask(connection);if(found2)return found2}return askAtSeed(
 seed,options,ask)}async function ask(connection){try{let ranges=parseClusterSlots(await connection.send(["CLUSTER","SLOTS"]));return ranges.length>0?{ranges,host:connection.
@@ -698,13 +700,13 @@ let value=text(body,name,where);try{parseAddress(value)}catch(cause){throw new U
 function timeout(body){let value=field(body,"timeoutMs")??2e3;if(typeof value=="number"&&value>=1&&value<=6e4)return value;throw new UsageError(`expected timeou\
 tMs 1..60000, got ${JSON.stringify(value)}`)}function flag(body,name){let value=field(body,name)??!0;if(typeof value=="boolean")return value;throw new UsageError(
 `expected true or false as ${name}, got ${JSON.stringify(value)}`)}function command(value,where){let words=Array.isArray(value)?value:[];if(words.length>0&&words.
-every(word=>typeof word=="string"))return words;throw new UsageError(`expected a list of texts as ${where}, got ${JSON.stringify(value)}`)}var import_node_http4=require("node:http");var noRedisUp="no redis_up";var mostBytes=8*1024*1024;function scrape({host,port},timeoutMs8){return new Promise(resolve2=>{let end=reply=>{clearTimeout(timer),request4.destroy(),resolve2(
+every(word=>typeof word=="string"))return words;throw new UsageError(`expected a list of texts as ${where}, got ${JSON.stringify(value)}`)}var import_node_http4=require("node:http");var mostBytes=8*1024*1024;function scrape({host,port},timeoutMs8){return new Promise(resolve2=>{let end=reply=>{clearTimeout(timer),request4.destroy(),resolve2(
 reply)},failed5=error2=>end({up:null,role:null,error:error2}),request4=(0,import_node_http4.get)({host,port,path:"/metrics",agent:!1},response=>{let text2="";response.
 setEncoding("utf8").on("data",part=>{text2+=part,text2.length>mostBytes&&failed5(`over ${mostBytes} bytes`)}),response.on("end",()=>{if(response.statusCode!==200)
 return failed5(`HTTP ${response.statusCode}`);end(readMetrics(text2))}),response.on("error",error2=>failed5(describeError(error2)))}),timer=setTimeout(()=>failed5(
 "timeout"),timeoutMs8);request4.on("error",error2=>failed5(error2.code??describeError(error2)))})}function readMetrics(text2){let up=/^redis_up(?:\{[^}\n]*\})?[ \t]+(\S+)/m.
-exec(text2)?.[1],role=/^redis_instance_info\{(?:[^}\n]*,)?role="([^"\n]*)"/m.exec(text2)?.[1];return{up:up===void 0?null:Number(up)===1,role:role||null,error:up===
-void 0?noRedisUp:null}}var undoTimeoutMs=1e3,lastWritesMs=100;async function startObserver(env,host){let hasToken=tokenCheck(requiredText(env,"RKC_OBSERVER_TOKEN")),allowed=new AllowedAddresses(
+exec(text2)?.[1],role=/^redis_instance_info\{(?:[^}\n]*,)?role="([^"\n]*)"/m.exec(text2)?.[1],refusal3=new RegExp(`^# ${refusedInputMark}(.{1,100})`).exec(text2)?.[1];
+return{...refusal3&&{refusal:refusal3},up:up===void 0?null:Number(up)===1,role:role||null,error:up===void 0?noRedisUp:null}}var undoTimeoutMs=1e3,lastWritesMs=100;async function startObserver(env,host){let hasToken=tokenCheck(requiredText(env,"RKC_OBSERVER_TOKEN")),allowed=new AllowedAddresses(
 env.RKC_SERVICES?env.RKC_SERVICES.split(","):[]),logins=loginsOf(env),clock=systemClock,boot=(0,import_node_crypto6.randomUUID)(),kernel=kernelClock(),armed=new ArmedUndos(
 ({address:address2,argvs})=>ask2({address:address2,timeoutMs:undoTimeoutMs},argvs,logins)),log=new EventLog(clock),pollMs=integer(env,"POLL_MS",100,{low:10,high:6e4}),
 servers=new ObservedServers({logins,pollMs,clock},log,allowed),data=new DataWorker(logins.data),keys=[],removeKeys=async()=>{if(keys.length===0)return;await clock.
