@@ -67,7 +67,9 @@ describe.each([
       others.map(({ id }) => id),
       stdout,
     ).toEqual(['sentinel-delete', 'long-outage', ...onlyForOthers]);
-    for (const { id, figures } of rows.filter((row) => /delete|drain|rolling|late|reused/.test(row.id))) {
+    for (const { id, figures } of rows.filter((row) =>
+      /delete|drain|rolling|late|reused/.test(row.id),
+    )) {
       if (figures) expect(figures.lost, id).toBe(0);
     }
   });
