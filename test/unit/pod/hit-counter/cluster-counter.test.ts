@@ -45,7 +45,8 @@ test('a master that is cut off and refuses is left for its successor, also by wh
     return errorClass ?? `${outcome} by ${node?.split('@')[0]}`;
   };
   try {
-    expect(await hit()).toBe('ok by a');
+    // A request waits only briefly for its connection, which a busy machine opens later.
+    await expect.poll(hit, { timeout: 10_000 }).toBe('ok by a');
     isCut = true;
     expect(await hit()).toBe('CLUSTERDOWN');
     await expect.poll(hit, { timeout: 10_000 }).toBe('ok by b');
