@@ -38,30 +38,36 @@ export function deletionContract(bench: Workbench): void {
     expect(await bench.sh('plain-0', 'cat /data/kept; ls /tmp')).toBe('kept');
   });
 
-  test("an offered address passes from a held pod to another's successor, and no further", async (context) => {
-    const { provider, signal } = bench;
-    if (!provider.capabilities.has('address-reuse')) context.skip();
-    const labels = bench.owns('heir');
-    const pod = { containers: [shell(idle)] };
-    await bench.apply(
-      statefulSet('heir', labels, { replicas: 2, podManagementPolicy: 'Parallel', pod }),
-    );
-    const [owner, other] = await Promise.all([bench.ready('heir-0'), bench.ready('heir-1')]);
-    if (owner.spec.nodeName !== other.spec.nodeName) context.skip();
-    const offer = { ip: statusOf(owner).podIP, node: owner.spec.nodeName, pod: 'heir-1' };
-    await expect(provider.offerAddress(offer, signal)).rejects.toThrow('still in use');
-    const hold = await bench.deletePod(owner, null, true);
-    await bench.pod('heir-0', 'its end', (one) => statusOf(one).phase !== 'Running');
-    {
-      await using _offer = await provider.offerAddress(offer, signal);
-      await bench.deletePod(other, null);
-      expect(statusOf(await bench.ready('heir-1', other)).podIP).toBe(offer.ip);
-    }
-    await provider.release(hold, signal);
-    expect([offer.ip, statusOf(other).podIP]).not.toContain(
-      statusOf(await bench.ready('heir-0', owner)).podIP,
-    );
-  });
+  // On kind, another test's pod would take the address.
+  const alone = { concurrent: false };
+  test(
+    "an offered address passes from a held pod to another's successor, and no further",
+    alone,
+    async (context) => {
+      const { provider, signal } = bench;
+      if (!provider.capabilities.has('address-reuse')) context.skip();
+      const labels = bench.owns('heir');
+      const pod = { containers: [shell(idle)] };
+      await bench.apply(
+        statefulSet('heir', labels, { replicas: 2, podManagementPolicy: 'Parallel', pod }),
+      );
+      const [owner, other] = await Promise.all([bench.ready('heir-0'), bench.ready('heir-1')]);
+      if (owner.spec.nodeName !== other.spec.nodeName) context.skip();
+      const offer = { ip: statusOf(owner).podIP, node: owner.spec.nodeName, pod: 'heir-1' };
+      await expect(provider.offerAddress(offer, signal)).rejects.toThrow('still in use');
+      const hold = await bench.deletePod(owner, null, true);
+      await bench.pod('heir-0', 'its end', (one) => statusOf(one).phase !== 'Running');
+      {
+        await using _offer = await provider.offerAddress(offer, signal);
+        await bench.deletePod(other, null);
+        expect(statusOf(await bench.ready('heir-1', other)).podIP).toBe(offer.ip);
+      }
+      await provider.release(hold, signal);
+      expect([offer.ip, statusOf(other).podIP]).not.toContain(
+        statusOf(await bench.ready('heir-0', owner)).podIP,
+      );
+    },
+  );
 
   test('the grace period ends in SIGKILL', async () => {
     const stubborn = 'trap "" TERM; while :; do sleep 1; done';
