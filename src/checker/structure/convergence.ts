@@ -12,6 +12,7 @@ import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../r
 import { judgeUntilGivenUp } from './given-up.ts';
 import type { Deadlines, Judgement } from './judgement.ts';
 import { withLastingErrors } from './lasting-errors.ts';
+import { restartAfterReturn } from './returned-restart.ts';
 import { operatorRollout, rolloutProgress, withResumedRollout } from './rollout.ts';
 import { repairersOf } from './stall-rules.ts';
 import { withCoverage } from './structure.ts';
@@ -144,6 +145,7 @@ export function deadlinesOf(run: RunIndex, fault: IndexedFault, baseUs: number):
   const withinMs = recoveryMs(run, fault);
   const startUs = deadlineStartUs(run, fault, baseUs);
   const step = ofKind(run.events, 'first-step').find(({ faultId }) => faultId === fault.id);
+  const restart = restartAfterReturn(run, fault);
   return {
     baseUs,
     deadlineUs: deadlineAfterStallsUs(run.stalls, startUs, withinMs * 1000),
@@ -157,6 +159,7 @@ export function deadlinesOf(run: RunIndex, fault: IndexedFault, baseUs: number):
     repairers: repairersOf(run, fault.after),
     withinMs,
     ...(step && { secondStepUs: step.atUs }),
+    ...(restart && { restart }),
   };
 }
 

@@ -1,3 +1,4 @@
+import type { Span } from '../../model/duration.ts';
 import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import type { CheckViolation } from '../../topology/state.ts';
 import { violationText } from '../../topology/violation-text/violation-text.ts';
@@ -41,6 +42,8 @@ export interface Deadlines {
   readonly withinMs?: number;
   /** When an upgrade's second step began, from which its recovery is timed. */
   readonly secondStepUs?: number;
+  /** The one restart of a server that had returned, from its last answer to its next one. */
+  readonly restart?: Span & { readonly pod: string };
 }
 
 /**

@@ -12,6 +12,7 @@ import {
   judgeViolations,
 } from './judgement.ts';
 import { allowingRediscovery } from './rediscovery.ts';
+import { withoutRestart } from './returned-restart.ts';
 import { stallEffectOn } from './stall-rules.ts';
 import type { ViolationSpan } from './violation-spans.ts';
 
@@ -25,7 +26,7 @@ const maxUnobservedUs = 2_000_000;
  * long as the node timeout fails even if it heals; a shorter one is inconclusive. It passes with a
  * note only if polling may explain it and another stable period followed: up to 1 s of violations
  * (pods are polled at different moments), or up to 2 s without a view (as `load-sufficient`
- * allows).
+ * allows). One restart of the returned server passes with a note.
  */
 export function judgeAfterStable(
   id: CheckId,
@@ -35,9 +36,14 @@ export function judgeAfterStable(
   healthyAfter: string,
 ): Judgement {
   const rest = withoutFirstLoad(spans).filter((span) => span.toUs > fromUs);
-  return allowingRediscovery(id, rest, deadlines, (judged) =>
-    judgeRelapse(id, judged, fromUs, deadlines, healthyAfter),
-  );
+  const judge = (selected: readonly ViolationSpan[]): Judgement =>
+    allowingRediscovery(id, selected, deadlines, (judged) =>
+      judgeRelapse(id, judged, fromUs, deadlines, healthyAfter),
+    );
+  const judgement = judge(rest);
+  const restart = judgement.verdict === 'pass' ? null : withoutRestart(rest, deadlines);
+  const excused = restart && judge(restart.spans);
+  return restart && excused?.verdict === 'pass' ? { ...excused, note: restart.note } : judgement;
 }
 
 /**

@@ -135,10 +135,24 @@ function storageSurvived(
     const target = targets.get(id);
     if (!target) return 'yes';
     const snapshot = snapshots.find(({ uid }) => uid === target.uid) ?? null;
-    return topology.storage(fault, target, snapshot);
+    const survived = topology.storage(fault, target, snapshot);
+    return survived === 'unknown' && lostItsFolder(events, fault, target) ? 'no' : survived;
   });
   if (survivals.includes('yes')) return 'yes';
   return survivals.includes('unknown') ? 'unknown' : 'no';
+}
+
+/** Whether the pod was replaced, and the server had reported a data folder that is on no claim. */
+function lostItsFolder(
+  events: RunIndex['events'],
+  { id, after }: IndexedFault,
+  { pod, uid }: FaultTarget,
+): boolean {
+  const profile = ofKind(events, 'server-profile').find(
+    (one) => one.stage === 'before' && one.faultId === id && one.pod === pod,
+  );
+  const isKnown = profile?.settings.dir !== undefined;
+  return isKnown && profile.container?.dataClaim === null && !after.pods.has(uid);
 }
 
 /** Whether one server's data outlives these faults of a joint group, in its process or on its claim. */

@@ -7,7 +7,7 @@ import {
 } from '../../../../src/checker/structure/convergence.ts';
 import { judgeStructure } from '../../../../src/checker/structure/structure.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
-import { worldOf } from '../../topology/replication-world.ts';
+import { serverView, worldOf } from '../../topology/replication-world.ts';
 import { victim } from '../script-plan.ts';
 import { indexedFault } from '../small-index.ts';
 import {
@@ -19,6 +19,7 @@ import {
   stallFrom,
   unlistedFrom,
   us,
+  viewAt,
   violationsFrom,
 } from './bare-index.ts';
 
@@ -181,6 +182,26 @@ describe('with a deadline of 60 s, a window of 10 s and a node timeout of 5 s', 
 
   const answers = (status, error = null) =>
     detailed({ kind: 'no-answer', status, error }, 'no-answer');
+  const restart = (to) => ({ restart: { pod: 'redis-1', ...span(20, to) } });
+  test.each([21.2, 21.6, 28])('one restart of the returned server until %d s is a note', (to) => {
+    const parts = [until(20), until(to, answers('refused')), until(to + 2, link), until(60)];
+    expect(over(parts).verdict).not.toBe('pass');
+    expect(over(parts, restart(to))).toMatchObject({
+      verdict: 'pass',
+      note: expect.stringContaining('redis-1 restarted once after its return'),
+    });
+  });
+
+  test.each([
+    ['another pod is silent', [until(26, { ...answers('refused'), pod: 'redis-2' }), until(60)]],
+    ['there are two masters', [until(26, { ...link, contradiction: true }), until(60)]],
+    ['no stability window follows', [until(26, answers('refused')), until(30)]],
+    ['the set-up does not recover', [until(26, answers('refused')), until(60, link)]],
+    ['a relapse follows', [until(26, answers('refused')), until(30), until(36, link), until(60)]],
+  ])('that restart excuses nothing if %s', (_, parts) => {
+    expect(over([until(20), ...parts], restart(26)).verdict).not.toBe('pass');
+  });
+
   const unreachable = (error) => detailed({ kind: 'unreachable', error }, 'no-answer');
   test.each([
     ['pass', 'timeout', 'loading'],
@@ -284,3 +305,16 @@ test.each([
     );
   },
 );
+
+test.each([
+  [['a'], undefined],
+  [['a', 'b'], { pod: victim.pod, ...span(15, 22) }],
+  [['a', 'b', 'c'], undefined],
+])('the processes %j of the returned server are the restart %j', (runIds, restart) => {
+  const view = { ...serverView(0, 1), pod: victim.pod, uid: 'new' };
+  const events = runIds.flatMap((runId, at) => [
+    viewAt(12 + 10 * at, { ...view, server: { ...view.server, runId } }),
+    viewAt(15 + 10 * at, { ...view, status: 'unreachable', server: null }),
+  ]);
+  expect(deadlinesOf(bareIndex(events), indexedFault(), us(10)).restart).toEqual(restart);
+});

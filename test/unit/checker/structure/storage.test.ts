@@ -88,6 +88,24 @@ describe('the storage of a key', () => {
     expect(ofKey([told(null, 'uid-0'), told(false, 'uid-3')], fault())).toBe('possible');
     expect(ofKey([told(false, 'uid-0')], fault())).toBe('possible');
   });
+  test('is gone with the pods if their servers reported a folder that is on no claim', () => {
+    const profiles = (dataClaim, settings = { dir: '/data' }) =>
+      both.map(({ pod }) =>
+        at(9000, {
+          kind: 'server-profile',
+          stage: 'before',
+          faultId: 'f1',
+          pod,
+          settings,
+          container: { dataClaim },
+        }),
+      );
+    const replaced = fault({ after: { ...before, pods: new Map() } });
+    expect(ofKey(profiles(null), replaced)).toBeNull();
+    expect(ofKey(profiles('data'), replaced)).toBe('possible');
+    expect(ofKey(profiles(null, {}), replaced)).toBe('possible');
+    expect(ofKey(profiles(null), fault())).toBe('possible');
+  });
   test('proves nothing where older files return first', () => {
     for (const name of ['all-reboot', 'late-master'])
       expect(ofKey([told(true, 'uid-0')], fault({ name }))).toBeNull();
