@@ -15,7 +15,7 @@ export const release140 = 'c087de49';
 /** 1.6.0, which the benchmarks of a chart and of starved runs compare with. */
 export const release160 = 'f47e1052';
 
-/** 1.7.0, from which the hardened set-ups are upgraded in a test. */
+/** 1.7.0, from which the hardened set-ups are upgraded in a test, and which aimed at no election. */
 export const release170 = '9fa01e2d';
 
 export interface Release extends Disposable {

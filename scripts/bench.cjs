@@ -10,6 +10,7 @@ const benchmarks = {
   checker: 'checker.ts',
   clients: 'clients.ts',
   crash: 'crash.ts',
+  'aimed-return': 'aimed-return.ts',
   default: 'default-run.ts',
   fill: 'fill.ts',
   fix: 'fix.ts',

@@ -90,6 +90,7 @@ function recorded(
     id: first.faultId,
     name: first.name,
     hold: first.hold,
+    ...(first.return && { return: first.return }),
     ...(first.dose && { dose: first.dose }),
     ...(first.traits && { traits: first.traits }),
     // Older versions did not record this. The victim was held if it was released, or if the run

@@ -43,13 +43,13 @@ export interface ClientEvidence extends Pick<Evidence, 'events' | 'operations' |
 export type EventOf<K extends EventBody['kind']> = Extract<RunEvent, { readonly kind: K }>;
 
 /** One fault according to its events; times are µs since run start. */
-export interface IndexedFault extends Pick<EventOf<'fault'>, 'dose' | 'traits'> {
+export interface IndexedFault extends Pick<EventOf<'fault'>, 'dose' | 'traits' | 'return'> {
   readonly id: string;
   readonly name: FaultName;
   readonly hold: HoldMode;
   /** Whether the victim was kept down until a release, or still is. */
   readonly held: boolean;
-  /** How long the step's `return` kept a killed container down. Outage budgets grow by this time. */
+  /** How long the step's `return` kept the server down. Outage budgets grow by this time. */
   readonly keptDownMs?: number;
   readonly targets: readonly FaultTarget[];
   readonly predicted: Prediction | null;

@@ -87,6 +87,7 @@ export async function runRounds(
       lostRaces.push(failed);
       return (await extend(failed)) ? null : { earlier, last: failed, reviews };
     }
+    if (race.objections) return { earlier, last, reviews };
     const rollout = await rollOut({ before, last, extendPatch });
     // Only an upgrade that passes shows that the failures of the earlier ones are gone.
     const cured = upgrades.at(-1)?.report.verdict === 'pass' ? upgrades.slice(0, -1) : [];

@@ -49,6 +49,27 @@ export function asksForCrash(faults: FaultPlan): boolean {
   return crash && name === defaultFault && !named && hasDefaultCount(faults);
 }
 
+/** Whether the plan leaves its deletions to the run, which aims one at an election of Sentinels. */
+export function mayAimReturn({ faults, provider, setup }: AimingPlan): boolean {
+  const { name, named, hold } = faults;
+  if (name !== defaultFault || named || hold !== 'auto' || !hasDefaultCount(faults)) return false;
+  const mayHaveSentinels = setup.topology?.startsWith('sentinel') ?? true;
+  return mayHaveSentinels && !setup.existing && !isUsersCluster(provider.name);
+}
+
+type AimingPlan = Pick<Plan, 'faults' | 'provider' | 'setup'>;
+
+/** Whether a deletion holds its pod only so long that the server returns during the election. */
+export function isAimed(step: Pick<FaultStep, 'fault' | 'return'>): boolean {
+  return step.fault === defaultFault && step.return === 'during-election';
+}
+
+/** A deletion with this return. Only the earliest needs no hold, and only the latest stays away. */
+export function withReturn(step: FaultStep, when: NonNullable<FaultStep['return']>): FaultStep {
+  const hold = when === 'before-election' ? 'none' : 'auto';
+  return { ...step, hold, awayMs: when === 'after-election' ? step.awayMs : null, return: when };
+}
+
 /** Whether a crash follows the default faults. No process can be killed on a user's cluster. */
 export function appendsCrash({ faults, provider }: Pick<Plan, 'faults' | 'provider'>): boolean {
   return asksForCrash(faults) && !isUsersCluster(provider.name);
@@ -130,7 +151,8 @@ export function firstAttemptOf(id: string): string {
   return id.replace(/\.\d+$/, '');
 }
 
-function attemptOf(id: string): number {
+/** The number of an attempt, from 1. */
+export function attemptOf(id: string): number {
   return Number(/\.(\d+)$/.exec(id)?.[1] ?? 1);
 }
 

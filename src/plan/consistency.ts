@@ -1,3 +1,4 @@
+import { defaultFault } from '../model/fault.ts';
 import { isReleaseFile } from '../model/release-file.ts';
 import { hasJobs } from '../model/schema/workloads.ts';
 import { planField } from './fields.ts';
@@ -264,6 +265,18 @@ function checkSteps(values: PlanValues, origins: Origins, refuse: Refuse): void 
         index,
         'with hold none the pod is not kept down, so there is no time for it to stay away',
       );
+    }
+    const isDeletion = (step.fault ?? values.fault ?? defaultFault) === defaultFault;
+    if (isDeletion && step.return) {
+      const hold = step.return === 'before-election' ? 'none' : 'auto';
+      const isAway = step.awayMs !== undefined && step.return !== 'after-election';
+      if (isAway || (step.hold ?? hold) !== hold) {
+        throw itemError(
+          origins.steps,
+          index,
+          `return: ${step.return} decides how long the pod is kept down; leave out ${isAway ? 'away' : 'hold'}`,
+        );
+      }
     }
     if (step.fault === 'none') {
       throw itemError(

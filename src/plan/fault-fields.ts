@@ -1,6 +1,6 @@
 import { defaultFault, faultClasses } from '../model/fault.ts';
 import type { FaultStep } from '../model/fault-step.ts';
-import { asksForCrash } from '../model/fault-step.ts';
+import { asksForCrash, mayAimReturn } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import { targetForms } from '../model/target.ts';
 import { choice, duration, flag, integer, listOf, paths, positive, text } from './codec/codec.ts';
@@ -31,11 +31,12 @@ export const faultFields = {
     defaultText: defaultFault,
     description: `the fault to inject (${defaultFault}: the master of the key hits)`,
     // A plan file that spelled the default out would accept the loss of an existing set-up's data,
-    // and would override the crash.
-    of: ({ faults, setup }) =>
-      (setup.existing && faults.name === defaultFault && !faults.named) || asksForCrash(faults)
-        ? null
-        : faults.name,
+    // and would override the crash and the aimed return.
+    of(plan) {
+      const { faults, setup } = plan;
+      const isGuarded = setup.existing && faults.name === defaultFault && !faults.named;
+      return isGuarded || asksForCrash(faults) || mayAimReturn(plan) ? null : faults.name;
+    },
   }),
   hold: field({
     path: 'faults.hold',

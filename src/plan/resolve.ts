@@ -7,7 +7,13 @@ import {
   faultClasses,
   faultNames,
 } from '../model/fault.ts';
-import { asksForCrash, crashStep, type FaultStep } from '../model/fault-step.ts';
+import {
+  asksForCrash,
+  crashStep,
+  type FaultStep,
+  mayAimReturn,
+  withReturn,
+} from '../model/fault-step.ts';
 import { type Plan, type ProviderName, renderingPath, type TopologyName } from '../model/plan.ts';
 import { isUsersCluster } from '../model/provider-traits.ts';
 import { roleOf, type TargetSpec, targetText } from '../model/target.ts';
@@ -47,8 +53,8 @@ export function resolvePlan(
   checkConsistency(values, origins);
   checkClients(values, origins);
   const made = planOf(values, values.provider, defaults.seed);
-  // Naming a fault overrides the crash, even if that fault is the default.
-  const isNamed = values.fault !== undefined && asksForCrash(made.faults);
+  // Naming a fault overrides the crash and the aimed return, even if that fault is the default.
+  const isNamed = values.fault !== undefined && (asksForCrash(made.faults) || mayAimReturn(made));
   const asGiven = isNamed ? { ...made, faults: { ...made.faults, named: true } } : made;
   const plan = defaults.traits.isDrill?.(asGiven) ? asDrill(asGiven) : asGiven;
   checkFaults(plan, origins, defaults.traits);
@@ -238,7 +244,7 @@ function stepsMade(
 /** For settings that a step leaves out, the plan's general ones apply. */
 function stepOf(step: StepValues, values: PlanValues): FaultStep {
   const hold = step.hold ?? values.hold ?? 'auto';
-  return {
+  const made: FaultStep = {
     fault: step.fault ?? values.fault ?? defaultFault,
     target: step.target ?? values.target ?? null,
     hold,
@@ -252,6 +258,7 @@ function stepOf(step: StepValues, values: PlanValues): FaultStep {
     ...(step.overlap || step.when ? { overlap: true } : {}),
     ...(step.when && { when: step.when }),
   };
+  return made.fault === defaultFault && step.return ? withReturn(made, step.return) : made;
 }
 
 /** The classes of faults that a shipped set-up is built to survive. */
@@ -288,8 +295,8 @@ function returnRefusal(
   traits: FaultTraits,
 ): string | null {
   if (!step.return) return null;
-  if (traits.racesElection?.(step.fault) === false)
-    return `return: ${step.fault} takes none; leave it out, or use process-kill`;
+  if (step.fault !== defaultFault && traits.racesElection?.(step.fault) === false)
+    return `return: ${step.fault} takes none; leave it out, or use ${defaultFault} or process-kill`;
   return step.overlap || next?.overlap
     ? 'return: steps that overlap take none; leave it out'
     : null;

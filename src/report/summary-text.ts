@@ -20,6 +20,7 @@ import { environmentText } from './text/environment-text.ts';
 import { faultName, modeName, shownPrediction } from './text/fault-text.ts';
 import { fixLines, patchLines, withFixes } from './text/fix-text.ts';
 import { noteSections } from './text/projection-text.ts';
+import { mayReturnEarly } from './text/return-text.ts';
 import { statisticsLines } from './text/statistics-lines.ts';
 import { stopModeLines } from './text/stop-mode-lines.ts';
 import { type Line, plainText, verdictTones } from './text/terminal-lines.ts';
@@ -188,7 +189,7 @@ function faultLines(fault: FaultRecord, entry: string): Line[] {
   // The prediction is for a master that is gone, not for one that hands over before it exits.
   const isHandover = promotedMs !== null && zeroMs !== null && promotedMs < zeroMs;
   const predicted = isHandover ? null : shownPrediction(fault);
-  const condition = promotedMs === null && fault.hold === 'none' ? ' had it stayed down:' : '';
+  const condition = promotedMs === null && mayReturnEarly(fault) ? ' had it stayed down:' : '';
   const promotion = promotedMs === null ? 'no' : after(promotedMs);
   const expected = predicted
     ? ` (predicted${condition} +${formatMs(predicted.lowMs)} to +${formatMs(predicted.highMs)})`

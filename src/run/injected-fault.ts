@@ -39,7 +39,7 @@ export function recordFault(
   { id, fault, step, targets, predicted }: AimedFault,
   stage: FaultEvent['stage'],
   detail: string,
-  more: Pick<FaultEvent, 'held' | 'keptDownMs' | 'draws' | 'dose' | 'traits'> = {},
+  more: Pick<FaultEvent, 'held' | 'return' | 'keptDownMs' | 'draws' | 'dose' | 'traits'> = {},
 ): void {
   recorder.record({
     kind: 'fault',

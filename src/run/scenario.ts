@@ -30,7 +30,12 @@ import { awaitStable } from './fault/recovery/after-handover.ts';
 import { awaitApplications } from './fault/recovery/await-applications.ts';
 import { extendObservation } from './fault/recovery/extend-observation.ts';
 import { awaitLivenessProbes, beginProbeCounting } from './fault/recovery/liveness-probes.ts';
-import { hasFailedSoFar, repeatUndecided, undecidedSoFar } from './fault/repeat.ts';
+import {
+  hasFailedSoFar,
+  repeatMissedReturn,
+  repeatUndecided,
+  undecidedSoFar,
+} from './fault/repeat.ts';
 import { currentExpectation } from './fault/rollout/applied-upgrade.ts';
 import { awaitRecovery } from './fault/rollout/await-rollout.ts';
 import { ownProxy, refuseForeignSentinels } from './find/foreign-servers.ts';
@@ -198,16 +203,19 @@ async function injectFaults(
   const inject = (number: number) => failover(context, during, number, verify);
   const isHealthy = () =>
     awaitHealthy(context, currentExpectation(context, expectation), 0, healthyAgainMs);
+  const obstacleOf = (violation: () => Promise<string | null>) => async () =>
+    (await violation()) ?? ((await isHealthy()) ? null : 'the set-up is not healthy again');
   using _announcing = announceFaults(context);
   await campaign(context, {
     failover: inject,
     contradiction,
     hasFailed: () => hasFailedSoFar(context),
+    afterFault: (number, violation) =>
+      repeatMissedReturn(context, number, { obstacle: obstacleOf(violation), failover: inject }),
     afterPlanned: (violation) =>
       repeatUndecided(context, {
         undecided: () => undecidedSoFar(context),
-        obstacle: async () =>
-          (await violation()) ?? ((await isHealthy()) ? null : 'the set-up is not healthy again'),
+        obstacle: obstacleOf(violation),
         targets: (number) => aimFault(context, keys, number, expectation).targets,
         failover: inject,
       }),

@@ -7,7 +7,9 @@ import {
   faultId,
   hasDefaultCount,
   leastFaults,
+  mayAimReturn,
   stepOfNumber,
+  withReturn,
 } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Topology } from './topology.ts';
@@ -31,22 +33,22 @@ export function losesDataOnRestart(
 /**
  * The number of the fault that runs without a hold in a default plan; null when there is none. A
  * master that restarts empty loses nothing while it is held down. Without a hold it may return
- * before the failover, and its replicas then copy its empty data set. With Sentinels, one that keeps
- * its data is at risk too: it may take writes while a replica is being promoted. There the plain
- * delete is always the first fault, because often only the initial master restarts as a master;
- * elsewhere it is an extra fault. Plans that choose their own faults are left as they are, and so is
- * an existing set-up, whose data is real.
+ * before the failover, and its replicas then copy its empty data set. With Sentinels it is one of the
+ * usual deletions, and comes first unless one is aimed at the election; elsewhere it is an extra
+ * fault. Plans that choose their own faults are left as they are, and so is an existing set-up,
+ * whose data is real.
  */
 export function plainDelete(
-  { faults, setup }: Pick<Plan, 'faults'> & { readonly setup: Pick<Plan['setup'], 'existing'> },
+  plan: Plan,
   topology: Pick<Topology, 'failovers' | 'timing' | 'defaults'>,
   events: readonly RunEvent[],
 ): number | null {
+  const { faults, setup } = plan;
   const isDefaultPlan =
     faults.name === defaultFault && faults.hold === 'auto' && hasDefaultCount(faults);
   if (setup.existing || !isDefaultPlan) return null;
   if (topology.timing(topology.defaults).promotion === null) return null;
-  if (topology.failovers > 1) return 1;
+  if (topology.failovers > 1) return mayAimReturn(plan) ? 2 : 1;
   // Versions that did not record it held every victim.
   const isRecorded = events.some((event) => event.kind === 'snapshot' && event.mayForget === true);
   return isRecorded && losesDataOnRestart(events, faultId(1)) ? 2 : null;
@@ -59,7 +61,11 @@ interface FaultSequence {
   stepOf(number: number): FaultStep;
 }
 
-/** The faults of a run: the plan's own, and by default also the plain delete and the crash. */
+/**
+ * The faults of a run: the plan's own, and by default also the plain delete and the crash. With
+ * Sentinels, a master that returns during the election may take writes that are then discarded. That
+ * return comes first, because often only the initial master restarts as a master.
+ */
 export function faultSequence(
   plan: Plan,
   topology: Parameters<typeof plainDelete>[1],
@@ -68,10 +74,12 @@ export function faultSequence(
   const plain = plainDelete(plan, topology, events);
   const own = leastFaults(plan.faults, Math.max(topology.failovers, plain ?? 0));
   const crash = appendsCrash(plan) ? own + 1 : null;
+  const aimed = plain !== null && topology.failovers > 1 && mayAimReturn(plan) ? 1 : null;
   return {
     length: crash ?? own,
     stepOf(number) {
       const step = number === crash ? crashStep : stepOfNumber(plan.faults, number);
+      if (number === aimed) return withReturn(step, 'during-election');
       return number === plain ? { ...step, hold: 'none' } : step;
     },
   };

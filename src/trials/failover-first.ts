@@ -7,6 +7,7 @@ import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
+import { mayReturnEarly } from '../report/text/return-text.ts';
 import { withFailoverFirst } from '../run/suite/choice.ts';
 import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 import { failuresOf, type Reported, type Trial, withoutFindings } from './trial.ts';
@@ -45,7 +46,7 @@ export function staysBrokenAfterFailover(trial: Reported): boolean {
   const [first] = trial.report.faults;
   return (
     first?.name === defaultFault &&
-    first.hold !== 'none' &&
+    !mayReturnEarly(first) &&
     failuresOf(trial).some(
       ({ id, faultId }) =>
         faultId === first.id && ['precondition', 'structure'].includes(checkTraits[id].breaks),

@@ -72,8 +72,8 @@ export function compareRuns(earlier: Named, passed: Named): Review {
 function missedFaults(earlier: Named, later: Named): readonly string[] {
   const faultsOf = ({ report }: Named): readonly string[] =>
     report.faults.map(
-      ({ id, name, hold, target: { role } }) =>
-        `${firstAttemptOf(id)} (${name} of a ${role === 'slave' ? 'replica' : role}, hold ${hold}, on ${report.environment.provider})`,
+      ({ id, name, hold, target: { role }, return: returned }) =>
+        `${firstAttemptOf(id)} (${name} of a ${role === 'slave' ? 'replica' : role}, ${returned?.aim ? 'aimed at the election' : `hold ${hold}`}, on ${report.environment.provider})`,
     );
   const injected = faultsOf(later);
   return [...new Set(faultsOf(earlier))].filter((fault) => !injected.includes(fault));

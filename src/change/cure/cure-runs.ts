@@ -123,8 +123,8 @@ async function judgeByRuns(
   const race = await reviewRace([before], after, plan, run);
   found.notes.push(...(race.notes ?? []));
   if (race.failed?.report.verdict === 'fail') found.failures = compareFailures(before, race.failed);
-  if (race.failed && race.objections?.[0])
-    return { ...against(race.objections[0]), ...briefOf(race.failed) };
+  if (race.objections?.[0])
+    return { ...against(race.objections[0]), ...(race.failed && briefOf(race.failed)) };
   if (before.report.faults.length === 0)
     return onInstall('the base does not become healthy, so no upgrade from it was tested');
   const { state } = context;

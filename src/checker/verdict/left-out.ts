@@ -1,5 +1,5 @@
 import { defaultFault, type HoldMode } from '../../model/fault.ts';
-import type { FaultPlan } from '../../model/fault-step.ts';
+import { type FaultPlan, isAimed } from '../../model/fault-step.ts';
 import { quantity } from '../../model/text/quantity.ts';
 import { faultSequence } from '../../topology/plain-delete.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
@@ -18,6 +18,8 @@ export function leftOutFailovers(
   return event ? leftOutText(event.done, event.planned) : droppedDefaults(run);
 }
 
+type Deletion = HoldMode | 'aimed';
+
 /** The deletions of a default run that the plan's count or hold drops. The crash has its own note. */
 function droppedDefaults({
   plan,
@@ -26,22 +28,25 @@ function droppedDefaults({
 }: Parameters<typeof leftOutFailovers>[0]): string | null {
   const { name, named, fromBase, steps = [], failovers, minutes = null, hold } = plan.faults;
   if (name !== defaultFault || named || fromBase || steps.length > 0) return null;
-  const holdsOf = (faults: FaultPlan): readonly HoldMode[] => {
+  const holdsOf = (faults: FaultPlan): readonly Deletion[] => {
     const { length, stepOf } = faultSequence(
       { ...plan, faults: { ...faults, crash: false } },
       topology,
       events,
     );
-    return Array.from({ length }, (_, at) => stepOf(at + 1).hold);
+    return Array.from({ length }, (_, at) => stepOf(at + 1)).map((step) =>
+      isAimed(step) ? 'aimed' : step.hold,
+    );
   };
   const usual = holdsOf({ ...plan.faults, failovers: null, minutes: null, hold: 'auto' });
   const own = holdsOf(plan.faults);
-  const count = (holds: readonly HoldMode[], mode: HoldMode) =>
+  const count = (holds: readonly Deletion[], mode: Deletion) =>
     holds.filter((one) => one === mode).length;
-  const lacks = (mode: HoldMode): number => count(usual, mode) - count(own, mode);
+  const lacks = (mode: Deletion): number => count(usual, mode) - count(own, mode);
   // A campaign with a duration repeats its fault.
   const held = minutes !== null && hold === 'auto' ? 0 : lacks('auto');
   const dropped = [
+    ...(lacks('aimed') > 0 ? ['the return during the election'] : []),
     ...(lacks('none') > 0
       ? ['the deletion without a hold, after which the master may return before a failover']
       : []),

@@ -1,6 +1,6 @@
 import type { Dose, DoseTraits } from '../dose.ts';
 import type { FaultName, FaultTarget, HoldMode, Prediction } from '../fault.ts';
-import { faultId, numberOf } from '../fault-step.ts';
+import { type FaultStep, faultId, numberOf } from '../fault-step.ts';
 import type { PodState } from '../kube/pod.ts';
 import type { Draw } from '../target.ts';
 import type { ConsumersEvent } from './consumers.ts';
@@ -39,6 +39,8 @@ export interface FaultEvent {
   readonly stage: 'inject' | 'injected' | 'landed' | 'missed' | 'release' | 'released';
   /** With `injected`: whether something is kept down until a release. Old versions left it out. */
   readonly held?: boolean;
+  /** With `inject`: when the master is to come back. Old versions have it only in the plan. */
+  readonly return?: NonNullable<FaultStep['return']>;
   /** With `landed` or `missed`: how long the step's `return` kept the container down. */
   readonly keptDownMs?: number;
   readonly targets: readonly FaultTarget[];
@@ -67,7 +69,7 @@ interface DoseEvent {
   readonly detail: string;
 }
 
-/** An undecided fault is about to be injected again. */
+/** A fault that is undecided, or that missed its return, is about to be injected again. */
 interface RepeatEvent {
   readonly kind: 'repeat';
   /** The id of the new attempt. */

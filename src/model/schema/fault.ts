@@ -1,4 +1,4 @@
-import { faultNames, returnTimes } from './names.ts';
+import { aimResults, faultNames, returnTimes } from './names.ts';
 import {
   closedSet,
   count,
@@ -83,7 +83,7 @@ const served = {
 
 export const fault = object('One victim of one fault', {
   id: text('Fault id'),
-  repeats: optional(text('The id of the undecided attempt that this one repeats')),
+  repeats: optional(text('The id of the undecided or missed attempt that this one repeats')),
   untimed: optional(
     flag(
       'Another attempt decided its outage, so `operations` leaves its times out; `attempts` has them',
@@ -101,13 +101,24 @@ export const fault = object('One victim of one fault', {
     ),
   ),
   return: optional(
-    object('For a killed master that a replica could replace: its first answer after the restart', {
-      when: oneOf(returnTimes, 'When it answered; before-election also if no election followed'),
-      planned: optional(oneOf(returnTimes, 'When the step was to restart its container')),
-      afterMs: number('Time since the kill, ms'),
-      asMaster: flag('Whether it answered as a master'),
-      isRaceOpen: flag('Whether the failure detection is about as fast as a kubelet’s restart'),
-    }),
+    object(
+      'For a killed or deleted master that a replica could replace: its first answer afterwards',
+      {
+        when: oneOf(returnTimes, 'When it answered; before-election also if no election followed'),
+        planned: optional(oneOf(returnTimes, 'When the step was to bring it back')),
+        aim: optional(
+          oneOf(
+            aimResults,
+            'For a deletion that is aimed at the election. hit: the server answered during it; waited: its pod started on time, and the server itself waited; missed: the return was not tested; handover, too-slow: the master handed over, or even a pod that is not held returns later',
+          ),
+        ),
+        afterMs: number('Time since the fault, ms'),
+        asMaster: flag('Whether it answered as a master'),
+        isRaceOpen: flag(
+          'Whether another return may end differently. After a kill: the failure detection is about as fast as a kubelet’s restart. After a deletion: the server came back as a second master',
+        ),
+      },
+    ),
   ),
   missed: optional(
     flag(

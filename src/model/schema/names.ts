@@ -83,5 +83,8 @@ export const verdictStepIds = [
 /** The states for which a step of a group can wait. */
 export const triggers = ['gone', 'promoted', 'returned'] as const;
 
-/** When a killed master returns, the earliest first. */
+/** When a killed or deleted master returns, the earliest first. */
 export const returnTimes = ['before-election', 'during-election', 'after-election'] as const;
+
+/** How a deleted master's return met the election at which the run aimed it. */
+export const aimResults = ['hit', 'waited', 'missed', 'handover', 'too-slow'] as const;

@@ -122,7 +122,7 @@ const step = object('One fault of several', {
   graceSeconds: orNull(number('Grace period of deletes, s; null: the pod’s own')),
   strength: optional(text('Strength with its unit, such as 200ms or 30%; absent: the fault’s own')),
   durationMs: optional(number('How long the fault lasts, ms; absent: the fault’s own')),
-  return: optional(oneOf(returnTimes, 'When the killed container is restarted')),
+  return: optional(oneOf(returnTimes, 'When the killed or deleted master comes back')),
   pauseMs: number('Pause before the fault, ms'),
   mustFail: list(oneOf(checkIds, 'Check'), 'Checks that must fail after it'),
   overlap: optional(flag('Whether it began while the step before it was in force')),
@@ -261,7 +261,7 @@ export const plan = object('The plan as carried out', {
     backup: optional(text('CronJob that makes the backup')),
     restore: optional(text('Job that restores the backup')),
     named: optional(
-      flag('On an existing set-up or with crash: whether the user asked for master-delete by name'),
+      flag('Whether the user asked for master-delete by name, where that changes the run'),
     ),
     attempts: optional(count('Most attempts at an undecided fault, number; absent: 1')),
     crash: optional(flag('Whether the plan asks for a crash after the default faults')),

@@ -75,7 +75,7 @@ export function steps(): Codec<readonly StepValues[]> {
       return: {
         key: 'return',
         codec: choice(returnTimes),
-        description: "For process-kill on embedded: when the master's container restarts",
+        description: 'For master-delete, or process-kill on embedded: when the master comes back',
       },
       pauseMs: {
         key: 'pause',

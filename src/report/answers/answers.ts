@@ -25,6 +25,7 @@ import {
 } from '../text/fault-text.ts';
 import { notJudgedClause } from '../text/not-judged-text.ts';
 import { plural } from '../text/plural.ts';
+import { abortedElections } from '../text/return-text.ts';
 import { addressAnswer } from './address-answer.ts';
 import { appFigureName, appOutageAnswer, isAppFigure, notMeasuredText } from './app-outage.ts';
 import { lossOfPass } from './losses.ts';
@@ -251,7 +252,11 @@ function withoutElection({ verdict, faults }: Report): readonly string[] {
     (fault.mode === 'promoted' || fault.timeline.promotedMs !== null) &&
     !fault.handover &&
     traitsOf(fault).takeover !== 'commanded';
-  if (verdict !== 'pass' || faults.some(isElected)) return [];
+  if (verdict !== 'pass') return [];
+  const aborted = abortedElections(faults).map(({ id }) => id);
+  if (aborted.length > 0)
+    return [`an election began in ${aborted.join(', ')} and was aborted, so it promoted nobody`];
+  if (faults.some(isElected)) return [];
   const [slowest] = faults
     .flatMap(({ predictedMs }) => predictedMs ?? [])
     .toSorted((a, b) => b.highMs - a.highMs);

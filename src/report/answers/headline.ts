@@ -6,6 +6,7 @@ import { failedFaultsSuffix } from '../text/crash-text.ts';
 import { doneText, zonesText } from '../text/fault-text.ts';
 import { withStalledHost } from '../text/host-text.ts';
 import { plural } from '../text/plural.ts';
+import { openReturnText } from '../text/return-text.ts';
 import { capitalised } from '../verdict-marks.ts';
 
 /**
@@ -21,7 +22,7 @@ export function headline(report: Report): string {
   if (verdict === 'fail' && failed.length > 0)
     return withStalledHost(report, failureText(report, failed));
   if (verdict === 'error') return errorText(report);
-  const done = doneText(report);
+  const done = [doneText(report), openReturnText(report.faults) ?? []].flat().join('; ');
   const open = deciding.filter((check) => check.verdict === 'inconclusive');
   if (verdict !== 'inconclusive') return done;
   if (decidedText(report) === null) return `${done}; ${undecidedText(open)}`;

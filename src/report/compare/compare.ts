@@ -2,7 +2,13 @@ import type { Report } from '../../model/report.ts';
 import { checkIds, type Finding, isFailure } from '../../model/verdict/finding.ts';
 import type { CheckVerdict, Verdict } from '../../model/verdict/verdict.ts';
 import { isAppFigure, isOfReadiness, probeConditions } from '../answers/app-outage.ts';
-import { awayText, conditionDifferences, dataText, hasPlainDelete } from './differences.ts';
+import {
+  awayText,
+  conditionDifferences,
+  dataText,
+  hasAimedReturn,
+  hasPlainDelete,
+} from './differences.ts';
 import { type Figure, figuresOf, isStarved } from './figures.ts';
 import { dependsOnPath, loadPathOf, pathChange } from './load-path.ts';
 
@@ -115,12 +121,12 @@ export function compareReports(
 }
 
 const plainDeleteNote =
-  'only one side began with a delete without a hold, so their figures are not compared; checks still count';
+  'only one side had a delete without a hold or aimed at the election, so their figures are not compared; checks still count';
 
-/** Up to 1.1.0, the same plan had no such delete for Sentinels with persistence. */
+/** Up to 1.1.0, the same plan had no such delete for Sentinels with persistence, and up to 1.7.0 no aimed one. */
 function differInPlainDelete(base: Report, head: Report): boolean {
   const haveFaults = base.faults.length > 0 && head.faults.length > 0;
-  return haveFaults && hasPlainDelete(base) !== hasPlainDelete(head);
+  return haveFaults && [hasPlainDelete, hasAimedReturn].some((has) => has(base) !== has(head));
 }
 
 function starvedNotes(base: readonly Report[], head: Report): readonly string[] {

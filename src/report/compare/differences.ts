@@ -56,6 +56,10 @@ export function hasPlainDelete({ plan, faults }: Report): boolean {
   );
 }
 
+export function hasAimedReturn({ faults }: Report): boolean {
+  return faults.some((fault) => fault.return?.aim !== undefined);
+}
+
 /** How the conditions of two runs differ. */
 export function conditionDifferences(base: Report, head: Report): readonly Difference[] {
   const [was, is] = [conditionsOf(base), conditionsOf(head)];

@@ -17,6 +17,7 @@ import { environmentText } from '../text/environment-text.ts';
 import { faultName, outcomeName, shownPrediction } from '../text/fault-text.ts';
 import { withFixes } from '../text/fix-text.ts';
 import { type NoteSection, noteSections } from '../text/projection-text.ts';
+import { mayReturnEarly } from '../text/return-text.ts';
 import { detailLines, detailsTitle, failoverLines } from '../text/statistics-lines.ts';
 import { stopModeLines } from '../text/stop-mode-lines.ts';
 import { answerCards } from './answer-cards.ts';
@@ -189,9 +190,8 @@ function recoveryTable(
 
 /** The prediction does not apply to a pod that returned before a replica could be promoted. */
 function predicted(fault: FaultRecord): string {
-  const { hold, timeline } = fault;
   const predictedMs = shownPrediction(fault);
-  return predictedMs === null || (hold === 'none' && timeline.promotedMs === null)
+  return predictedMs === null || (mayReturnEarly(fault) && fault.timeline.promotedMs === null)
     ? '–'
     : `${formatMs(predictedMs.lowMs)} to ${formatMs(predictedMs.highMs)}`;
 }

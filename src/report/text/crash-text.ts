@@ -16,7 +16,8 @@ function listedFaults({ plan, faults }: Report): readonly FaultRecord[] {
   return isSequence && faults.length <= maxListedFaults ? faults : [];
 }
 
-function holdText({ name, hold }: FaultRecord): string {
+function holdText({ name, hold, return: returned }: FaultRecord): string {
+  if (returned?.aim) return ', aimed at the election';
   return name === defaultFault && hold === 'none' ? ', without a hold' : '';
 }
 

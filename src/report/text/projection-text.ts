@@ -6,10 +6,10 @@ import {
   replacementText,
   standInCaveat,
 } from '../../model/report.ts';
-import { returnTimes } from '../../model/schema/names.ts';
 import { formatBytes } from '../../model/size.ts';
 import { crashNotes } from './crash-text.ts';
 import { notJudgedLines } from './not-judged-text.ts';
+import { killReturnLines, unaimedLines } from './return-text.ts';
 
 /** A titled list that the terminal, the summary and the page each show in their own way. */
 export interface NoteSection {
@@ -84,7 +84,8 @@ export function beyondTheRun({
   return [
     { title: 'Left out', lines: leftOut === undefined ? [] : [leftOut] },
     { title: 'Settings', lines: unjudgedSettings },
-    { title: 'Return after the kill', lines: returnLines(faults) },
+    { title: 'Return after the kill', lines: killReturnLines(faults) },
+    { title: 'Return during the election', lines: unaimedLines(faults) },
     {
       title: 'Connections that provider.confine refused',
       lines: (confinement?.refused ?? []).map(({ address, pods }) =>
@@ -118,29 +119,6 @@ export function beyondTheRun({
       ],
     },
   ].filter(({ lines }) => lines.length > 0);
-}
-
-function returnLines(faults: Report['faults']): readonly string[] {
-  const returns = faults.flatMap(({ id, return: one }) => (one ? { id, ...one } : []));
-  const stages = Map.groupBy(returns, ({ when, planned = when }) => {
-    const stage = when === 'before-election' ? 'before any election' : when.replace('-', ' the ');
-    return planned === when ? stage : `${stage}, although the step has return: ${planned}`;
-  });
-  const lines = [...stages].map(([stage, same]) => {
-    const times = same.slice(0, 3).map(({ id, afterMs }) => `${id} after ${formatMs(afterMs)}`);
-    return `the master returned ${stage} (${times.join(', ')}${same.length > 3 ? ', …' : ''})`;
-  });
-  const untried = returnTimes.filter((time) => !returns.some(({ when }) => when === time));
-  const next = untried.find((time) => time === 'during-election') ?? untried[0];
-  if (!next || !returns.some(({ isRaceOpen }) => isRaceOpen)) return lines;
-  const isChosen = returns.some(({ planned }) => planned);
-  const advice = isChosen
-    ? ''
-    : `. On embedded, try the step {fault: process-kill, return: ${next}}`;
-  return [
-    ...lines,
-    `the race is open: this set-up detects a failure about as fast as a kubelet restarts a container, so another crash may end differently${advice}`,
-  ];
 }
 
 function projectionSection(projection: NonNullable<Report['projection']>): NoteSection {

@@ -8,7 +8,12 @@ import { type AppFigureId, appOutages } from '../answers/app-outage.ts';
 import { unmarkedPart } from '../answers/marked.ts';
 import { timedFaults } from '../attempts.ts';
 import { causesOf } from '../causes.ts';
-import { conditionsOf, hasPlainDelete, probeTexts } from '../compare/differences.ts';
+import {
+  conditionsOf,
+  hasAimedReturn,
+  hasPlainDelete,
+  probeTexts,
+} from '../compare/differences.ts';
 import {
   appSpreadMs,
   type Figure,
@@ -119,7 +124,7 @@ function samplesOf(report: Report, figures: readonly Figure[]): readonly Sample[
     ([id, victims]) => ({
       id,
       victims,
-      kind: `${victims[0]?.name} ${victims[0]?.hold} ${victims[0]?.target.role}`,
+      kind: `${victims[0]?.name} ${victims[0]?.return?.aim ? 'aimed' : victims[0]?.hold} ${victims[0]?.target.role}`,
       isOpen: victims.some(
         ({ mode, target }) => mode === 'unrecovered' && target.role === 'master',
       ),
@@ -172,8 +177,11 @@ export function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' |
   const charts = [...(setup.steps ?? []), setup];
   const pairs = (images: typeof setup.images = []) => images.map((one) => `${one.from}=${one.to}`);
   const ifInjected = (value: string) => (report.faults.length > 0 ? [value] : null);
-  const holds = stepsOf(faults).map(({ hold }) => (hold === 'none' ? 'not held' : 'held'));
+  const holds: string[] = stepsOf(faults).map(({ hold }) =>
+    hold === 'none' ? 'not held' : 'held',
+  );
   if (hasPlainDelete(report)) holds.unshift('not held');
+  if (hasAimedReturn(report)) holds.unshift('aimed at the election');
   // Whether the default has a plain delete shows only once a fault is injected.
   const isHoldKnown = report.faults.length > 0 || faults.failovers !== null || faults.assertOnly;
   return {

@@ -3,7 +3,14 @@ import type { UndecidedFault } from '../../checker/undecided.ts';
 import { haveSameRoles } from '../../checker/verdict/repeats.ts';
 import { attemptId } from '../../model/event/fault.ts';
 import type { FaultTarget } from '../../model/fault.ts';
-import { faultId, firstOfOverlap, isCrash, overlappingNumbers } from '../../model/fault-step.ts';
+import {
+  attemptOf,
+  faultId,
+  firstOfOverlap,
+  isAimed,
+  isCrash,
+  overlappingNumbers,
+} from '../../model/fault-step.ts';
 import { NoFaultTarget, type RunContext } from '../context.ts';
 import { askChecker, type JudgingContext } from './judge/judge.ts';
 
@@ -61,15 +68,43 @@ export async function repeatUndecided(context: RepeatContext, repeats: Repeats):
       progress.say(
         `${faultId(open.number)} left ${open.checks.join(', ')} undecided: attempt ${attempt} of ${attempts}`,
       );
-      for (const number of [first, ...overlappingNumbers(plan.faults, first)]) {
-        const repeated = attemptId(recorder.events, number);
-        recorder.record({ kind: 'repeat', faultId: faultId(number, attempt), repeats: repeated });
-      }
+      for (const number of [first, ...overlappingNumbers(plan.faults, first)])
+        recordRepeat(context, number);
       await repeats.failover(first);
     } catch (error) {
       if (!(error instanceof NoFaultTarget)) throw error;
       return leave(first, error.message);
     }
+  }
+}
+
+function recordRepeat({ recorder }: RepeatContext, number: number): void {
+  const repeats = attemptId(recorder.events, number);
+  recorder.record({ kind: 'repeat', faultId: faultId(number, attemptOf(repeats) + 1), repeats });
+}
+
+/** How often a deletion that missed the election is tried again. */
+const maxFurtherAims = 2;
+
+/**
+ * Tries the nth fault again while it misses the election at which it is aimed. This comes before the
+ * next fault, because a return that was too early has left the role with the first master.
+ */
+export async function repeatMissedReturn(
+  context: JudgingContext & RepeatContext,
+  number: number,
+  repeats: Pick<Repeats, 'obstacle' | 'failover'>,
+): Promise<void> {
+  const { recorder, progress } = context;
+  for (let further = 1; further <= maxFurtherAims; further++) {
+    const id = attemptId(recorder.events, number);
+    const injected = ofKind(recorder.events, 'fault').find(({ faultId }) => faultId === id);
+    if (!injected || !isAimed({ ...injected, fault: injected.name })) return;
+    if (!(await askChecker(context, 'hasMissedReturn', id))) return;
+    if ((await repeats.obstacle()) !== null || (await hasFailedSoFar(context))) return;
+    progress.say(`${id} missed the election: attempt ${further + 1} of ${maxFurtherAims + 1}`);
+    recordRepeat(context, number);
+    await repeats.failover(number);
   }
 }
 

@@ -1,6 +1,6 @@
 import { findFault } from '../../fault/catalogue.ts';
 import { UnsuitableFaultError, UsageError } from '../../model/errors.ts';
-import type { FaultName } from '../../model/fault.ts';
+import { defaultFault, type FaultName } from '../../model/fault.ts';
 import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isShipped, type Plan, type ProviderName, providerNames } from '../../model/plan.ts';
@@ -46,6 +46,8 @@ export function withoutUnsupportedHolds(plan: Plan, servers: readonly KubeObject
   if (held.some(({ awayMs }) => awayMs !== null)) {
     throw new UsageError(`fault ${why}: leave --away out`);
   }
+  const timed = held.find((step) => step.return);
+  if (timed) throw new UsageError(`fault ${why}: leave return: ${timed.return} out`);
   const { faults } = plan;
   if (
     faults.steps?.some(
@@ -128,7 +130,7 @@ function refuseStep(plan: Plan, step: FaultStep, provider: ProviderName): void {
   if (target?.kind === 'sentinel' && topology !== null && !topology.startsWith('sentinel')) {
     throw new UsageError(`fault ${name} of a Sentinel: --topology ${topology} has none`);
   }
-  if (step.return && !capabilitiesOf[provider].has('restart-timing')) {
+  if (step.return && name !== defaultFault && !capabilitiesOf[provider].has('restart-timing')) {
     throw new UsageError(
       `return: ${step.return}: the ${provider} provider cannot time a restart; leave it out, or run with --provider embedded`,
     );

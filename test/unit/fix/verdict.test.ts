@@ -150,6 +150,44 @@ describe('a patch with which the run fails again', () => {
   });
 });
 
+describe('a cure of a deletion', () => {
+  const deleted = (aim: string, asMaster: boolean, outcome = passing()): Outcome => ({
+    ...outcome,
+    faults: [
+      {
+        ...faultOf({}),
+        return: { planned: 'during-election', aim, asMaster, isRaceOpen: asMaster },
+      },
+    ],
+  });
+  const lost = deleted('hit', true, before);
+
+  async function objections(outcomes: Outcomes) {
+    let calls = 0;
+    const patching = { changes: [change], extend: async () => calls++ === 0 };
+    const { reviews } = await withRuns({ before: lost, ...outcomes }, (run) =>
+      runRounds({ original: plan, patched: plan }, patching, run),
+    );
+    return reviews.flatMap((review) => review.objections?.map(({ verdict }) => verdict) ?? []);
+  }
+
+  test.each(['hit', 'waited', 'handover'])('needs no further run after %s', async (aim) => {
+    expect(await objections({ 'round-1': deleted(aim, false) })).toEqual([]);
+  });
+
+  test.each([
+    ['closes the race', deleted('waited', false), []],
+    ['misses again', deleted('missed', false), ['inconclusive']],
+    ['passes with a second master', deleted('hit', true), ['inconclusive']],
+    ['loses writes', lost, ['fail']],
+  ])('is tried again after luck, and that run %s', async (_, again, expected) => {
+    for (const lucky of [deleted('missed', false), deleted('hit', true)])
+      expect(await objections({ 'round-1': lucky, 'deletion-during-election': again })).toEqual(
+        expected,
+      );
+  });
+});
+
 describe('a cure of a crash', () => {
   const killed = (stage: string, { provider = 'embedded', isRaceOpen = true } = {}): Outcome => ({
     ...passing(),

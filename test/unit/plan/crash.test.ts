@@ -54,7 +54,12 @@ test.each([
 
 test('the crash follows every default fault', () => {
   const forgets = { kind: 'snapshot', stage: 'before', faultId: 'f1', mayForget: true };
-  expect(sequenceOf(planWith(), sentinelTopology)).toEqual([plain, held, held, kill]);
+  expect(sequenceOf(planWith({ topology: 'sentinel' }), sentinelTopology)).toEqual([
+    held,
+    plain,
+    held,
+    kill,
+  ]);
   expect(sequenceOf(planWith(), clusterTopology, [forgets])).toEqual([held, plain, kill]);
   expect(sequenceOf(planWith({ clients: [{ name: 'ioredis', tuned: true }] })).at(-1)).toBe(kill);
 });

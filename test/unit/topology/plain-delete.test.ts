@@ -11,16 +11,40 @@ import { plan } from '../checker/script-plan.ts';
 
 const snapshot = (mayForget: boolean | null, persists = true) =>
   ({ kind: 'snapshot', stage: 'before', faultId: 'f1', uid: 'a', mayForget, persists }) as RunEvent;
-const usual = { ...plan, faults: { ...plan.faults, failovers: null } };
+const usual = {
+  ...plan,
+  setup: { ...plan.setup, topology: null },
+  faults: { ...plan.faults, failovers: null },
+};
 
-test('is the first fault with Sentinels and an extra one in a cluster', () => {
+const deletionsOf = (given, topology = sentinelTopology) => {
+  const { length, stepOf } = faultSequence(given, topology, []);
+  return Array.from({ length }, (_, at) => stepOf(at + 1).return ?? stepOf(at + 1).hold);
+};
+
+test('with Sentinels, the master returns during the election, at once and after the promotion', () => {
+  expect(deletionsOf(usual)).toEqual(['during-election', 'none', 'auto']);
+  expect(deletionsOf(usual, clusterTopology)).toEqual(['auto']);
+});
+
+test.each([
+  [{ faults: { ...usual.faults, named: true } }, ['none', 'auto', 'auto']],
+  [{ provider: { ...usual.provider, name: 'kubeconfig' } }, ['none', 'auto', 'auto']],
+  [{ setup: { ...usual.setup, existing: true } }, ['auto', 'auto', 'auto']],
+  [{ faults: { ...usual.faults, failovers: 2 } }, ['auto', 'auto']],
+  [{ faults: { ...usual.faults, hold: 'none' } }, ['none', 'none', 'none']],
+])('no return is aimed in plan %#', (change, expected) => {
+  expect(deletionsOf({ ...usual, ...change })).toEqual(expected);
+});
+
+test('is the second fault with Sentinels and an extra one in a cluster', () => {
   const events = [snapshot(false), snapshot(true)];
-  expect(plainDelete(usual, sentinelTopology, events)).toBe(1);
+  expect(plainDelete(usual, sentinelTopology, events)).toBe(2);
   expect(plainDelete(usual, clusterTopology, events)).toBe(2);
 });
 
 test.each([false, null])('is one of the three with Sentinels when mayForget is %s', (mayForget) => {
-  expect(plainDelete(usual, sentinelTopology, [snapshot(mayForget)])).toBe(1);
+  expect(plainDelete(usual, sentinelTopology, [snapshot(mayForget)])).toBe(2);
   expect(faultSequence(usual, sentinelTopology, [snapshot(mayForget)]).length).toBe(3);
 });
 

@@ -3,7 +3,7 @@ import { usualHoldMs } from '../../../fault/dose.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import { type FaultTarget, masteredShard } from '../../../model/fault.ts';
-import { numberOf, overlappingNumbers } from '../../../model/fault-step.ts';
+import { isAimed, numberOf, overlappingNumbers } from '../../../model/fault-step.ts';
 import type { Applications } from '../../applications/side-by-side.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';
@@ -70,7 +70,7 @@ export async function awaitLandingAndPromotion(
   }
   await probeUnauthenticated(context, 'during', injected.id);
   await injectOverlapping();
-  if (injected.holds.length === 0) return;
+  if (injected.holds.length === 0 || isAimed(injected.step)) return;
   if (injected.predicted === null || !injected.held) {
     const endUs = context.recorder.nowUs() + usualHoldMs(injected.step, injected.timing) * 1000;
     const forApplications = holdForWatched(context, watched, injected);

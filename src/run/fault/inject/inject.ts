@@ -6,7 +6,7 @@ import { UnsuitableFaultError } from '../../../model/errors.ts';
 import { attemptId } from '../../../model/event/fault.ts';
 import type { FaultName, FaultTarget } from '../../../model/fault.ts';
 import { targetRoleText } from '../../../model/fault.ts';
-import { hasSnapshotRule } from '../../../model/fault-step.ts';
+import { hasSnapshotRule, isAimed } from '../../../model/fault-step.ts';
 import type { Draw } from '../../../model/target.ts';
 import { faultSequence, plainDelete } from '../../../topology/plain-delete.ts';
 import type { Expectation } from '../../../topology/topology.ts';
@@ -27,7 +27,7 @@ import { aimOf, chooseTargets, turnOf } from './choose-targets.ts';
 import { incarnationOf } from './incarnation.ts';
 import { injectionOf } from './injection.ts';
 import { dataLossRisk } from './only-copy.ts';
-import { restartAfterMs } from './timed-return.ts';
+import { restartAfterMs, stepForTargets } from './timed-return.ts';
 
 /**
  * Injects the nth fault of the plan, counted from 1, into the targets that it chooses at this
@@ -49,10 +49,11 @@ export async function injectFault(
   },
 ): Promise<InjectedFault> {
   const { plan, recorder, progress } = context;
-  const step = faultSequence(plan, context.topology, recorder.events).stepOf(number);
+  const planned = faultSequence(plan, context.topology, recorder.events).stepOf(number);
   const { world } = recorder;
   const { joint } = watches;
   const { targets, draws } = aimFault(context, keys, number, expectation, inForce, !!joint);
+  const step = stepForTargets(context, planned, targets);
   const risk = await dataLossRisk(context, step, targets);
   if (risk !== null) throw new NoFaultTarget(risk);
   if (number === plainDelete(plan, context.topology, recorder.events)) {
@@ -60,6 +61,7 @@ export async function injectFault(
       'without a hold, as with `kubectl delete pod`: the pod may return before a failover',
     );
   }
+  if (isAimed(step)) progress.say('the pod is kept down until it can return during the election');
   const timing = afterBlockedSentinels(faultTiming(context, step.fault, targets), inForce);
   const own = resolveDose(findFault(step.fault), step, timing);
   const { losses, takeover, refusesWrites } = findFault(step.fault);
@@ -103,7 +105,11 @@ export async function injectFault(
   // Recorded before any output, which may block until that list is too old.
   const pods = targets.map(({ pod }) => pod).join(', ') || 'nothing';
   const drawn = draws.length > 0 ? { draws } : {};
-  recordFault(context, aimed, 'inject', `${fault.name} of ${pods}`, { ...drawn, ...dosage });
+  recordFault(context, aimed, 'inject', `${fault.name} of ${pods}`, {
+    ...drawn,
+    ...dosage,
+    ...(step.return && { return: step.return }),
+  });
   for (const target of targets) {
     progress.say(
       `injecting ${fault.name}: ${target.pod} (${target.ip}, ${targetRoleText(target)})`,
@@ -115,9 +121,9 @@ export async function injectFault(
   const injectedUs = recorder.nowUs();
   const runIds = runIdsOf(context, targets);
   const holds = await injectAndRecordUpgrade(context, fault, injection);
-  // A fault that lasts only for a moment is not held.
-  const held =
-    holds.length > 0 && fault.takeover === 'when-held' && !(step.hold === 'none' && fault.lastsMs);
+  // These holds end before a promotion is due.
+  const isBrief = isAimed(step) || (step.hold === 'none' && fault.lastsMs !== null);
+  const held = holds.length > 0 && fault.takeover === 'when-held' && !isBrief;
   recordFault(context, aimed, 'injected', `done${held ? ', held' : ''}`, { held });
   const initial = { promoted: false, released: false };
   const doneUs = recorder.nowUs();

@@ -11,7 +11,7 @@ import { awaitReplacedPods } from '../rollout/await-rollout.ts';
 import { awaitOperatorRollout } from '../rollout/operator-rollout.ts';
 import { podAt, runningContainers, survivingContainers } from './container-restarts.ts';
 import { incarnationOf } from './incarnation.ts';
-import { restartOnElection } from './timed-return.ts';
+import { returnOnElection } from './timed-return.ts';
 
 /** A held pod must have no successor for this long (`fault-landed`). */
 const noSuccessorMs = 2000;
@@ -40,7 +40,7 @@ export async function confirmLanded(
   if (rollsTo !== undefined) return awaitReplacedPods(context, injected);
   await Promise.all(
     injected.targets.map(async (target, index) => {
-      const keptDownMs = await restartOnElection(context, injected, target);
+      const keptDownMs = await returnOnElection(context, injected, target);
       const { landed, detail } = await landing(context, injected, target, injected.holds[index]);
       const one = { ...injected, targets: [target] };
       const more = keptDownMs > 0 ? { keptDownMs } : {};

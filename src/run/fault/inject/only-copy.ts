@@ -3,7 +3,7 @@ import { findFault } from '../../../fault/catalogue.ts';
 import { randomOfFault } from '../../../fault/draw.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { defaultFault, type FaultTarget, masteredShard } from '../../../model/fault.ts';
-import { type FaultStep, stepsOf } from '../../../model/fault-step.ts';
+import { type FaultStep, isAimed, stepsOf } from '../../../model/fault-step.ts';
 import { workloadOf } from '../../../model/kube/pod.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { parseInfo } from '../../../redis/info.ts';
@@ -24,7 +24,7 @@ export interface OnlyCopyContext extends Pick<TopologyContext, 'plan' | 'topolog
   readonly observer: Pick<TopologyContext['observer'], 'ask'>;
 }
 
-type Step = Pick<FaultStep, 'fault' | 'hold'>;
+type Step = Pick<FaultStep, 'fault' | 'hold' | 'return'>;
 
 /** Whether the step deletes a master with real data although the user did not ask for that fault. */
 export function isUnasked(plan: Plan, step: Step): boolean {
@@ -104,9 +104,10 @@ export async function dataLossRisk(
 export function whyNoTakeover(
   topology: Topology,
   world: WorldState,
-  { fault, hold }: Step,
+  step: Step,
   master: FaultTarget,
 ): string | null {
+  const { fault, hold } = step;
   const shard = masteredShard(master);
   const shards = topology.shards(world);
   const inSync = topology
@@ -121,6 +122,7 @@ export function whyNoTakeover(
     return 'it cannot be held down until a replica is promoted, because no StatefulSet owns it';
   }
   if (hold === 'none') return 'with --hold none it may return before a replica is promoted';
+  if (isAimed(step)) return 'it is to return before a replica is promoted';
   const state = { name: fault, targets: [master], before: world };
   const candidates = promotionCandidates(answersIn(world)).find(
     (one) => one.master === (master.nodeId ?? shard),

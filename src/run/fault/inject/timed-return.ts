@@ -1,14 +1,31 @@
-/** When a killed container restarts, where the provider lets the run decide that. */
+/** When a killed or deleted master comes back, where its step chooses that. */
+
 import { kubeletRestart } from '../../../expectations/kubelet-restart.ts';
 import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
+import { podStartMs } from '../../../expectations/pod-start.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import { type FaultTarget, masteredShard } from '../../../model/fault.ts';
+import { type FaultStep, isAimed, mayAimReturn } from '../../../model/fault-step.ts';
 import { NoFaultTarget, type TopologyContext } from '../../context.ts';
 import type { AimedFault, InjectedFault } from '../../injected-fault.ts';
 import { waitShown } from '../../watch/stall-aware-wait.ts';
+import { releaseHolds } from './release.ts';
 
 function waitsForElection({ step }: AimedFault): boolean {
   return step.return !== undefined && step.return !== 'before-election';
+}
+
+/** The default faults aim at no pod that cannot be held, such as a Deployment's beside a StatefulSet. */
+export function stepForTargets(
+  { plan, recorder }: TopologyContext,
+  step: FaultStep,
+  targets: readonly FaultTarget[],
+): FaultStep {
+  const canBeHeld = ({ uid }: FaultTarget): boolean =>
+    recorder.world.pods.get(uid)?.pod.owner?.kind === 'StatefulSet';
+  if (!isAimed(step) || !mayAimReturn(plan) || targets.every(canBeHeld)) return step;
+  const { return: _, ...plain } = step;
+  return { ...plain, hold: 'none' };
 }
 
 /**
@@ -26,24 +43,73 @@ export function restartAfterMs({ plan }: TopologyContext, fault: AimedFault): nu
 }
 
 /**
- * Restarts the target's container once the election has reached the step's stage.
- * @returns how long the container was kept down, ms; 0 when the step waits for no election
+ * Brings the target back for the stage of the election that its step names.
+ * @returns how long that kept the server down, ms; 0 when the step waits for no election
  */
-export async function restartOnElection(
+export async function returnOnElection(
   context: TopologyContext,
   injected: InjectedFault,
   target: FaultTarget,
 ): Promise<number> {
-  if (!waitsForElection(injected)) return 0;
+  if (isAimed(injected.step)) return releaseForElection(context, injected, target);
+  const isKilled = injected.fault.racesElection && waitsForElection(injected);
+  return isKilled ? restartOnElection(context, injected, target) : 0;
+}
+
+/** A server that answers just before the first suspicion may prevent the election, ms. */
+const afterSuspicionMs = 250;
+
+/** Releases the pod so early that its successor answers right after the first suspicion. */
+async function releaseForElection(
+  context: TopologyContext,
+  injected: InjectedFault,
+  target: FaultTarget,
+): Promise<number> {
+  const { recorder, topology } = context;
+  const { silenceMs, spreadMs = 0 } = injected.timing;
+  const holdMs = silenceMs - spreadMs + afterSuspicionMs - podStartMs(recorder.events);
+  let silentUs: number | null = null;
+  let stoppedUs: number | null = null;
+  const timeoutMs = restartAfterMs(context, injected) ?? 0;
+  const podOfTarget = () => recorder.world.pods.get(target.uid)?.pod;
+  // The server may go on answering for the whole of its grace period.
+  const moreMs = () => (podOfTarget()?.graceSeconds ?? 0) * 1000;
+  await waitShown(context, { what: 'the election', timeoutMs, everyMs: 10, moreMs }, () => {
+    const nowUs = recorder.nowUs();
+    const { views, sentinels } = recorder.world;
+    const hasStopped = podOfTarget()?.containers.every(({ state }) => state === 'terminated');
+    if (hasStopped) stoppedUs ??= nowUs;
+    silentUs = views.get(target.uid)?.status === 'ok' && !hasStopped ? null : (silentUs ?? nowUs);
+    const hasBegun = [...views.values(), ...sentinels.values()].some(
+      (view) =>
+        !topology.isTarget(view, target) &&
+        (topology.claim(view, target) ?? topology.failureState(view, target, injected.before)),
+    );
+    return hasBegun || (silentUs !== null && nowUs >= silentUs + holdMs * 1000)
+      ? { done: true, value: null }
+      : { done: false, seen: `${target.pod} is kept down` };
+  }).catch(unlessDeadline);
+  await releaseHolds(context, injected);
+  // A pod that is still stopping would not have returned without the hold either.
+  return stoppedUs === null ? 0 : Math.round((recorder.nowUs() - stoppedUs) / 1000);
+}
+
+function unlessDeadline(error: unknown): void {
+  if (!(error instanceof DeadlineError)) throw error;
+}
+
+async function restartOnElection(
+  context: TopologyContext,
+  injected: InjectedFault,
+  target: FaultTarget,
+): Promise<number> {
   const { provider, recorder, signal } = context;
   const timeoutMs = restartAfterMs(context, injected) ?? 0;
   await waitShown(context, { what: 'the election', timeoutMs, everyMs: 10 }, () =>
     isDue(context, injected, target)
       ? { done: true, value: null }
       : { done: false, seen: `${target.pod} is kept down` },
-  ).catch((error: unknown) => {
-    if (!(error instanceof DeadlineError)) throw error;
-  });
+  ).catch(unlessDeadline);
   await provider.endRestartDelay?.({ name: target.pod, uid: target.uid }, signal);
   return Math.min(timeoutMs, Math.round((recorder.nowUs() - injected.injectedUs) / 1000));
 }

@@ -1,5 +1,6 @@
+import { masterReturn } from '../../../checker/availability/master-return.ts';
 import { takeovers } from '../../../checker/availability/takeovers.ts';
-import { isHandoverOf } from '../../../checker/availability/timeline.ts';
+import { isHandoverOf, momentsOf } from '../../../checker/availability/timeline.ts';
 import { stallWindows } from '../../../checker/data/loss-window.ts';
 import { destroyedShards } from '../../../checker/data/restore.ts';
 import { withClaims } from '../../../checker/expectations.ts';
@@ -31,6 +32,7 @@ const questions = {
   hasFailedForGood,
   stallReplacedMaster,
   wasHandedOver,
+  hasMissedReturn,
   destroyedKeys,
   hasMissedDeadline: (soFar: EvidenceSoFar) => hasMissedDeadline(indexSoFar(soFar)),
   baselineShortfall: (soFar: EvidenceSoFar) => baselineShortfall(indexSoFar(soFar)),
@@ -102,6 +104,16 @@ function wasHandedOver(soFar: EvidenceSoFar, id: string, timing: RunIndex['timin
   const masters = fault.targets.filter((target) => masteredShard(target) !== null);
   const run = { events, topology, timing };
   return masters.length > 0 && masters.every((target) => isHandoverOf(run, fault, target));
+}
+
+function hasMissedReturn(soFar: EvidenceSoFar, id: string): boolean {
+  const run = indexSoFar(soFar);
+  const fault = run.faults.find((one) => one.id === id);
+  return (fault?.targets ?? []).some(
+    (target) =>
+      fault &&
+      masterReturn(run, fault, target, momentsOf(run, fault, [], target))?.aim === 'missed',
+  );
 }
 
 /** Those of the keys of which a fault destroyed every copy. */

@@ -1,9 +1,10 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { masterReturn } from '../../../../src/checker/availability/master-return.ts';
 import { budgetOf } from '../../../../src/checker/availability/outage/budget.ts';
 import { beyondTheRun } from '../../../../src/report/text/projection-text.ts';
+import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import { sentinelTiming } from '../../../../src/topology/replication/timing.ts';
-import { serverView, worldOf } from '../../topology/replication-world.ts';
+import { podOf, serverView, worldOf } from '../../topology/replication-world.ts';
 import { plan } from '../script-plan.ts';
 import { at, indexedFault, noMoments, runIndexOf } from '../small-index.ts';
 
@@ -16,7 +17,7 @@ function returned(atMs, moments, { silenceMs = 1500, name = 'process-kill', runI
   const events = [at(atMs, { kind: 'view', view: { ...old, server: { ...old.server, runId } } })];
   const run = { events, plan, timing: sentinelTiming({ silenceMs, known: true }) };
   const fault = indexedFault({ name, before: worldOf(0) });
-  return masterReturn(run, fault, { uid: old.uid, role: 'master' }, moments);
+  return masterReturn(run, fault, { pod: old.pod, uid: old.uid, role: 'master' }, moments);
 }
 
 test.each([
@@ -30,9 +31,9 @@ test.each([
   expect(returned(atMs, moments)).toMatchObject({ when, afterMs: atMs - 10_000, asMaster: true });
 });
 
-test('only a new process after a kill is a return', () => {
+test('only a new process after a kill or a deletion is a return', () => {
   expect(returned(10_500, elected, { runId: 'run-0' })).toBeNull();
-  expect(returned(10_500, elected, { name: 'master-delete' })).toBeNull();
+  expect(returned(10_500, elected, { name: 'node-stop' })).toBeNull();
 });
 
 test('the result calls the race open only with a short detection time', () => {
@@ -68,3 +69,59 @@ test.each([null, 2000])(
     expect(budget({ keptDownMs: 2500 }) - budget({})).toBe(2500);
   },
 );
+
+describe('a deletion that is aimed at the election', () => {
+  const view = (ms, one) => at(ms, { kind: 'view', view: one });
+  const anew = (master) => {
+    const old = serverView(0, master);
+    return { ...old, uid: 'new', server: { ...old.server, runId: 'new' } };
+  };
+  const started = (ms) =>
+    at(ms, { kind: 'pod', pod: podOf(0, { uid: 'new', containers: [{ state: 'running' }] }) });
+
+  /** The master is deleted at 10 s, and redis-1 is promoted at 12.3 s. */
+  function aimed(events, { moments = elected, keptDownMs = 1000, stoppedMs = 10_100 } = {}) {
+    const before = worldOf(0);
+    const expectation = sentinelTopology.expect(before);
+    const fault = indexedFault({ return: 'during-election', before, expectation, keptDownMs });
+    const all = [
+      view(0, serverView(1, 0)),
+      view(stoppedMs, { ...serverView(0, null), status: 'unreachable', server: null }),
+      ...(moments.promotedUs ? [view(12_300, serverView(1, null))] : []),
+      ...events,
+    ].sort((a, b) => a.atUs - b.atUs);
+    const timing = sentinelTiming({ silenceMs: 2000, known: true });
+    const run = { events: all, plan, timing, topology: sentinelTopology, faults: [fault] };
+    const [target] = sentinelTopology.targets(before).filter(({ role }) => role === 'master');
+    return masterReturn(run, fault, target, moments);
+  }
+
+  test.each([
+    ['hit', 'answers during the election', [view(12_200, anew(null))], {}],
+    ['missed', 'answers long before it', [view(10_600, anew(null))], {}],
+    ['missed', 'prevents it', [view(11_900, anew(null))], { moments: noElection }],
+    [
+      'missed',
+      'has it aborted',
+      [view(12_200, anew(null))],
+      { moments: { ...noElection, failedUs: 12e6 } },
+    ],
+    ['waited', 'starts in time and waits', [started(12_000), view(14_000, anew(1))], {}],
+    ['missed', 'starts in time and is only slow', [started(12_000), view(14_000, anew(null))], {}],
+    ['missed', 'starts late', [started(13_500), view(14_000, anew(1))], {}],
+    [
+      'too-slow',
+      'starts late without any hold',
+      [started(13_500), view(14_000, anew(1))],
+      { keptDownMs: 0 },
+    ],
+    ['handover', 'had handed over', [view(14_000, anew(1))], { stoppedMs: 13_000 }],
+  ])('is %s if the server %s', (aim, _, events, how) => {
+    expect(aimed(events, how)).toMatchObject({ planned: 'during-election', aim });
+  });
+
+  test('leaves the race open only after a second master', () => {
+    expect(aimed([view(14_000, anew(null)), view(24_000, anew(1))]).isRaceOpen).toBe(true);
+    expect(aimed([view(14_000, anew(1))]).isRaceOpen).toBe(false);
+  });
+});
