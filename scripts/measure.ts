@@ -4,7 +4,7 @@
  * FLAGS go to every run and replace the measurement's own of the same name.
  * A published row is overwritten only when it ran as documented, or when `--page` names the file.
  * Exit 1 when a run did not end as expected; its report stays in the `--keep` folder.
- * `causes`, `charts`, `clients`, `differential`, `examples`, `groups`, `mutations` and `variations` have options of their own: see their files in measure/.
+ * `causes`, `charts`, `clients`, `differential`, `examples`, `fixes`, `groups`, `mutations` and `variations` have options of their own: see their files in measure/.
  */
 
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -22,6 +22,7 @@ import { measureGroups } from './measure/groups.ts';
 import { openLabRuns } from './measure/lab-runs.ts';
 import { measurements } from './measure/measurements.ts';
 import { measureMutations } from './measure/mutations/command.ts';
+import { measureRealFixes } from './measure/real-fixes.ts';
 import { measureRestarts } from './measure/restarts.ts';
 import { type Result, summarize, withRow } from './measure/summary.ts';
 import { measureVariations } from './measure/variations.ts';
@@ -33,6 +34,7 @@ if (process.argv[2] === 'clients') process.exit(await measureClients(process.arg
 if (process.argv[2] === 'differential')
   process.exit(await measureDifferential(process.argv.slice(3)));
 if (process.argv[2] === 'examples') process.exit(await measureExamples(process.argv.slice(3)));
+if (process.argv[2] === 'fixes') process.exit(await measureRealFixes(process.argv.slice(3)));
 if (process.argv[2] === 'restarts') process.exit(await measureRestarts());
 if (process.argv[2] === 'groups') process.exit(await measureGroups(process.argv.slice(3)));
 if (process.argv[2] === 'mutations') process.exit(await measureMutations(process.argv.slice(3)));
@@ -42,7 +44,7 @@ const [name = '', ...extraFlags] = positionals;
 const measurement =
   measurements.get(name) ??
   usageError(
-    `name one of: causes, charts, clients, differential, examples, groups, mutations, restarts, variations, ${[...measurements.keys()].join(', ')}`,
+    `name one of: causes, charts, clients, differential, examples, fixes, groups, mutations, restarts, variations, ${[...measurements.keys()].join(', ')}`,
   );
 const runs = wholeNumber('runs', measurement.runs, 1);
 const jobs = wholeNumber('jobs', measurement.jobs ?? 1, 1);

@@ -70,7 +70,7 @@ export async function checkChange(
       [`testing, because ${whyRun}`, ...differenceTexts(differences).slice(0, 1)].join(': '),
     );
   const ofLint = linted && (await gateLint(linted, change, context));
-  const toTest = { ...context, change: { ...change, whyRun }, linted, hasNewRoutes };
+  const toTest = { ...context, change: { ...change, whyRun }, linted, hasNewRoutes, differences };
   const block = ofLint ?? (running && (await gateRuns(toTest, running))) ?? gateGaps(context);
   const isUntested = whyRun === null && change.isUnfollowed === true;
   const { assumes } = plan.setup;
@@ -94,6 +94,7 @@ export async function checkChange(
     },
     runs: state.runs,
     ...(state.routes && { routes: state.routes }),
+    ...(state.failover && { failover: state.failover }),
     warningsOfBase: [...state.warningsOfBase],
     notes: state.notes,
     waysThrough: block?.waysThrough ?? [],

@@ -8,7 +8,8 @@ import type { PlanSource } from '../plan/plan-source.ts';
 import type { Runs } from '../trials/runs.ts';
 import type { Trial } from '../trials/trial.ts';
 import type { Change, ComparedChange } from './change.ts';
-import type { ChangeRun, Note, UnblockingAdvice } from './result.ts';
+import type { FailoverFacts } from './compare/failover-facts.ts';
+import type { ChangeRun, FailoverComparison, Note, UnblockingAdvice } from './result.ts';
 
 export interface ChangeRequest {
   /** The folder that has the base's files. */
@@ -41,6 +42,9 @@ export class ChangeState {
   upgradeVerdict: Verdict | 'skipped' = 'skipped';
   fresh?: Trial;
   routes?: Finding;
+  /** From the first run that injected a fault into the base. */
+  factsOfBase: FailoverFacts | null = null;
+  failover?: FailoverComparison;
   /** What a run of the base failed, if the fresh install shares any of it. */
   oldFailures: readonly Finding[] = [];
   readonly runs: ChangeRun[] = [];

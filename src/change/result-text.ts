@@ -1,7 +1,9 @@
 /** The check's result for people: the verdict, what changed, why, and the way through. */
 
 import { isOfRelease } from '../lint/catalogue.ts';
+import { regressionRule } from '../lint/rules/upgrade.ts';
 import { totalLines } from '../lint/text.ts';
+import { formatMs } from '../model/duration.ts';
 import { manualLink } from '../model/text/manual-link.ts';
 import type { Fix } from '../model/verdict/fix.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
@@ -54,6 +56,7 @@ export function reservations(result: ChangeResult): string {
   const all = [
     runs.map(({ report }) => lossOfPass(report)).findLast(Boolean),
     notes.some(({ isWaiver }) => isWaiver) && 'with a waiver',
+    result.failover?.regressions.some(({ isWaived }) => !isWaived) && 'with a worse failover',
     notes.some(({ isOldDefect }) => isOldDefect) && 'with an old defect',
     isCompared
       ? notes.some(({ isGap }) => isGap) && !isUnchecked(result) && 'partly untested'
@@ -82,7 +85,7 @@ export function routineNotes(result: ChangeResult): readonly string[] {
   ];
 }
 
-export function itemsOf({ lint, routes, runs, notes, warningsOfBase }: ChangeResult) {
+export function itemsOf({ lint, routes, failover, runs, notes, warningsOfBase }: ChangeResult) {
   const items = (lint?.findings ?? []).map((finding): Item => {
     const { id, message, blocks, isInBase } = finding;
     // That snippet is the suppression, which the way through gives in its right place.
@@ -100,6 +103,12 @@ export function itemsOf({ lint, routes, runs, notes, warningsOfBase }: ChangeRes
     const { cause, observed: message, fix } = routes;
     const { id } = cause ?? routes;
     items.push({ id, link: manualLink('cause', id), message, fix, group: 'blocking' });
+  }
+  for (const { message, place, blocks, isWaived } of failover?.regressions ?? []) {
+    const { id } = regressionRule;
+    const fix = { ...regressionRule.fix, ...(place && { place }) };
+    const group = blocks ? 'blocking' : 'warnings';
+    if (!isWaived) items.push({ id, link: manualLink('lint rule', id), message, fix, group });
   }
   for (const warning of runs.flatMap(({ report }) => report.warnings ?? [])) {
     const group = warningsOfBase.includes(warning.id) ? 'ofBase' : 'warnings';
@@ -147,6 +156,17 @@ export function differenceTexts(differences: readonly Difference[]): readonly st
 function firstOf(texts: readonly string[], max: number): readonly string[] {
   return texts.length > max ? [...texts.slice(0, max), `and ${texts.length - max} more`] : texts;
 }
+
+/** One sample of each side, so it decides nothing. */
+export function outageLines({ failover }: ChangeResult): readonly string[] {
+  const { baseOutageMs = null, outageMs = null } = failover ?? {};
+  if (baseOutageMs === null || outageMs === null) return [];
+  return [
+    `One deletion of the master stopped writes for ${formatMs(baseOutageMs)} in the base, and for ${formatMs(outageMs)} with the change`,
+  ];
+}
+
+export const failoverTitle = 'Failover, before and after';
 
 export function figuresOf({ report }: ChangeRun) {
   return answers(report, null)
@@ -213,6 +233,7 @@ export function changeMarkdown(
     waysMarkdown(result.waysThrough),
     baseline,
     section('Warnings', warnings.map(itemMarkdown)),
+    section(failoverTitle, outageLines(result)),
     ...runs.map((run) => section(stageNames[run.stage], [answersMarkdown(figuresOf(run))])),
     section('Notes', [
       ...notices.map(itemMarkdown),
@@ -276,6 +297,7 @@ function detailLines(result: ChangeResult, verbose: boolean): readonly Line[] {
       ]),
     ),
     ...part('Warnings', warnings.flatMap(itemLines)),
+    ...part(failoverTitle, indented(outageLines(result))),
     ...part(
       'Also in the base',
       verbose ? ofBase.flatMap(itemLines) : indented([idsOf(ofBase)].filter(Boolean)),

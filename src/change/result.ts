@@ -25,6 +25,8 @@ export interface ChangeResult {
   readonly runs: readonly ChangeRun[];
   /** The comparison of the clients' routes, unless it passed. */
   readonly routes?: Finding;
+  /** Left out unless the runs of both sides had a fault. */
+  readonly failover?: FailoverComparison;
   /** The ids of the runs' warnings that the base has too. */
   readonly warningsOfBase: readonly string[];
   readonly notes: readonly Note[];
@@ -40,6 +42,33 @@ export interface Difference {
   readonly before: string | null;
   readonly after: string | null;
   readonly place: Place;
+}
+
+export interface FailoverComparison {
+  /** The write outage of one deletion of the master on each side; null without a deletion. */
+  readonly baseOutageMs: number | null;
+  readonly outageMs: number | null;
+  /** The findings of `failover-regressed`. */
+  readonly regressions: readonly (Regression & {
+    readonly blocks: boolean;
+    readonly isWaived: boolean;
+  })[];
+}
+
+export interface Regression {
+  readonly kind:
+    | 'handover-gone'
+    | 'grace-used-up'
+    | 'outage-longer'
+    | 'rule-broken'
+    | 'further-symptom';
+  /** With `rule-broken`: the lint rule. */
+  readonly rule?: string;
+  readonly message: string;
+  /** Whether noise cannot explain it. */
+  readonly isSure: boolean;
+  /** The changed line that most likely causes it. */
+  readonly place?: Place;
 }
 
 export interface ChangeFinding extends LintFinding {

@@ -29,7 +29,7 @@ import { sharedFolderRule } from './rules/shared-folder.ts';
 import { startRules } from './rules/start.ts';
 import { storageRules } from './rules/storage.ts';
 import { noEffectRule } from './rules/supplied-settings.ts';
-import { upgradeRules } from './rules/upgrade.ts';
+import { regressionRule, upgradeRules } from './rules/upgrade.ts';
 
 /** The rules that look at one server at a time. */
 export const serverRules: readonly LintRule[] = [
@@ -73,7 +73,15 @@ export const lintRules: readonly (
   | ReleaseRule
   | LiveRule
   | typeof misplacedValueRule
-)[] = [...serverRules, misplacedValueRule, ...clientRules, ...releaseRules, ...liveRules];
+  | typeof regressionRule
+)[] = [
+  ...serverRules,
+  misplacedValueRule,
+  ...clientRules,
+  ...releaseRules,
+  regressionRule,
+  ...liveRules,
+];
 
 export function isAdvisory({ id }: LintFinding): boolean {
   return serverRules.some((rule) => rule.id === id && rule.isAdvisory);

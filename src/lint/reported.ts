@@ -17,36 +17,51 @@ import { fixWriter } from './own-fix.ts';
 import { originOf } from './rule.ts';
 import { type Subject, subjectsOf } from './subject.ts';
 
-/** CONFIG GET cannot tell these defaults from the same save points set on purpose. */
-const defaultSaves = ['3600 1 300 100 60 10000', '900 1 300 10 60 10000'];
+/** CONFIG GET cannot tell these defaults from the same values set on purpose. */
+const defaults: Readonly<Record<string, readonly string[]>> = {
+  save: ['3600 1 300 100 60 10000', '900 1 300 10 60 10000'],
+  requirepass: [''],
+  masterauth: [''],
+  aclfile: [''],
+};
 
 /**
  * The findings that lint does not give or a run does not show, and that no annotation suppresses.
  * Lint never sees an operator's workloads, so all rules apply to those.
+ * @param alsoLinted the rules whose findings are wanted even if lint gives them too
  */
 export function lintSettings(
   objects: readonly KubeObject[],
   reports: readonly ReportedSettings[],
-): readonly ProposedFinding[] {
+  alsoLinted: readonly string[] = [],
+): readonly (ProposedFinding & { readonly isLinted?: true })[] {
   const subjects = subjectsOf(objects, dataContainers(objects, reports));
   const fixFor = fixWriter(subjects);
   const sentinels = subjects.filter(
     (one) => one.kind === 'sentinel' && reportsOf(one, reports).length > 0,
   );
   return subjects.flatMap((declared) => {
-    const report = decisive(reportsOf(declared, reports));
     const isOwned = operatorOwner(declared.workload) !== undefined;
-    if (!report && !isOwned) return [];
-    const running = report ? asRunning(declared, report, reports, sentinels) : declared;
-    return serverRules.flatMap((rule): ProposedFinding[] => {
+    const own = inOrder(reportsOf(declared, reports));
+    const [first, ...others] = own.map((report) => ({
+      report,
+      running: asRunning(declared, report, reports, sentinels),
+    }));
+    if (!first && !isOwned) return [];
+    const decisive = first ?? { report: undefined, running: declared };
+    return serverRules.flatMap((rule) => {
       const { id, of, check } = rule;
       const applies = of === 'both' || of === declared.kind;
       if (!(isOwned || isRunRule(id)) || !applies || rule.isAdvisory) return [];
       // The servers confirm what lint only infers.
-      const isLinted = !isOwned && isSettingRule(id) && !declared.settings.isInferred;
-      if (isLinted && check(declared) !== null) return [];
+      const isLinted =
+        !isOwned && isSettingRule(id) && !declared.settings.isInferred && check(declared) !== null;
+      if (isLinted && !alsoLinted.includes(id)) return [];
       // The reported roles say nothing of how a server starts, so they may only disprove these.
       if ((isRaceRule(id) || !isRunRule(id)) && check(declared) === null) return [];
+      const further = isSettingRule(id) ? others.filter(({ running }) => running.changesRole) : [];
+      const { report, running } =
+        [decisive, ...further].find((one) => check(one.running) !== null) ?? decisive;
       const asked = new Set<string>();
       const problem = check({
         ...running,
@@ -68,15 +83,14 @@ export function lintSettings(
         return words ? `${report?.pod} reports ${name} ${words.join(' ') || '""'}` : [];
       });
       const place = placeOf(object, path, line);
-      return [
-        {
-          id,
-          message: problem.message,
-          evidence,
-          fix: { ...fix, place },
-          proposal: isOwned ? null : proposal,
-        },
-      ];
+      return {
+        id,
+        message: problem.message,
+        evidence,
+        fix: { ...fix, place },
+        proposal: isOwned ? null : proposal,
+        ...(isLinted && { isLinted }),
+      };
     });
   });
 }
@@ -106,16 +120,11 @@ function reportsOf(server: Subject, reports: readonly ReportedSettings[]): Repor
   );
 }
 
-/**
- * Picks a workload's deciding report: from a master, or the Sentinel that notices a failure first.
- */
-function decisive(reports: readonly ReportedSettings[]): ReportedSettings | undefined {
-  const downAfterMs = ({ settings }: ReportedSettings) =>
-    Number(settings['sentinel down-after-milliseconds']?.[1] ?? 0);
-  return (
-    reports.find(({ role }) => role === 'master') ??
-    reports.toSorted((a, b) => downAfterMs(a) - downAfterMs(b))[0]
-  );
+/** A workload's deciding report first: from a master, or the Sentinel that notices a failure first. */
+function inOrder(reports: readonly ReportedSettings[]): readonly ReportedSettings[] {
+  const rank = ({ role, settings }: ReportedSettings): number =>
+    role === 'master' ? -1 : Number(settings['sentinel down-after-milliseconds']?.[1] ?? 0);
+  return reports.toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** The server with the reported settings and roles in place of the declared ones. */
@@ -126,7 +135,11 @@ function asRunning(
   sentinels: Subject[],
 ): Subject {
   const isCluster = report.settings['cluster-enabled']?.[0] === 'yes';
-  const hasReplicas = !isCluster && reports.some(({ role }) => role === 'replica');
+  const isReplicated = reports.some(({ role }) => role === 'replica');
+  const hasReplicas = !isCluster && isReplicated;
+  const isBarred = report.role === 'replica' && report.settings['replica-priority']?.[0] === '0';
+  const changesRole =
+    declared.kind === 'data' && isReplicated && (isCluster || (sentinels.length > 0 && !isBarred));
   const set = (name: string, words: readonly string[]): Setting => {
     const known = declared.setting(name);
     const origin = (known.state === 'hidden' && known.origin) || originOf(declared, name);
@@ -135,18 +148,17 @@ function asRunning(
   return {
     ...declared,
     isCluster,
+    ...(changesRole && { changesRole: report.pod }),
     sentinels: declared.kind === 'data' ? sentinels : [],
     setting(name) {
       if (name === 'replicaof' && hasReplicas) {
-        // The report is a replica's only if the workload has no master.
-        return report.role === 'replica'
+        return report.role === 'replica' && !changesRole
           ? set(name, [])
           : { state: 'hidden', origin: originOf(declared, name) };
       }
       const words = report.settings[name];
       if (words === undefined) return declared.setting(name);
-      const isDefaultSave = name === 'save' && defaultSaves.includes(words.join(' '));
-      return isDefaultSave ? { state: 'default' } : set(name, words);
+      return defaults[name]?.includes(words.join(' ')) ? { state: 'default' } : set(name, words);
     },
   };
 }

@@ -17,6 +17,8 @@ export interface Subject extends Server {
   /** The Services and disruption budgets that select its pods. */
   readonly selectedBy: KubeObject[];
   readonly namespace: Namespace;
+  /** The pod whose reported settings these are, if a failover can give that pod either role. */
+  readonly changesRole?: string;
 }
 
 /** What a namespace has, each computed once. */

@@ -14,12 +14,22 @@ export const settingRuleIds = [
   'quorum-needs-every-sentinel',
   'slow-failure-detection',
   'no-write-fence',
+  'masterauth-missing',
   'no-room-for-fork',
   'limit-without-maxmemory',
   crashRuleId,
 ] as const;
 
 export type SettingRuleId = (typeof settingRuleIds)[number];
+
+/** The setting rules whose breach makes a failover fail or lose data. */
+export const failoverRuleIds: readonly string[] = [
+  'masterauth-missing',
+  'quorum-needs-every-sentinel',
+  'persistence-off',
+  'data-not-persistent',
+  'no-write-fence',
+] satisfies SettingRuleId[];
 
 /** The lint rules whose findings a run repeats, because it would pass in spite of them. */
 export const unseenRuleIds = [

@@ -1,4 +1,4 @@
-import { choice, duration, listOf, size, text } from './codec/codec.ts';
+import { choice, duration, flag, listOf, size, text } from './codec/codec.ts';
 import { checksThatFail } from './codec/steps.ts';
 import { field } from './field.ts';
 
@@ -41,6 +41,25 @@ export const assertFields = {
     defaultText: null,
     description: 'how much of the latest writes a restore may lose after every copy was destroyed',
     of: (plan) => plan.assert.restoreLossMs ?? null,
+  }),
+  blockRegressions: field({
+    path: 'assert.blockRegressions',
+    flag: null,
+    placeholder: null,
+    codec: flag(),
+    defaultText: 'false',
+    description: 'with a base, block a change that makes the failover worse, and not only warn',
+    of: (plan) => plan.assert.blockRegressions ?? null,
+  }),
+  acceptRegression: field({
+    path: 'assert.acceptRegression',
+    flag: null,
+    placeholder: 'REASON',
+    codec: text(),
+    defaultText: null,
+    description:
+      "why one change may make the failover worse; it counts while the base's plan lacks it",
+    of: (plan) => plan.assert.acceptRegression ?? null,
   }),
   mustFail: field({
     path: 'assert.mustFail',

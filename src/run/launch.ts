@@ -90,9 +90,9 @@ async function launchOnce(plan: Plan, options: LaunchOptions): Promise<LaunchRes
     clock: systemClock,
     lintSettings:
       lintSettings &&
-      ((objects, reports) => {
+      ((objects, reports, alsoLinted) => {
         reported = reports;
-        return lintSettings(objects, reports);
+        return lintSettings(objects, reports, alsoLinted);
       }),
     where: {
       ...(await whereOf(plan, runId, signal, { runs: true })),

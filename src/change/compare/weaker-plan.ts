@@ -23,6 +23,9 @@ export function weakenedAssertions(old: AssertPlan, next: AssertPlan): readonly 
     ...(next.mustFail ?? [])
       .filter((id) => !old.mustFail?.includes(id))
       .map((id) => `assert.mustFail adds ${id}`),
+    ...(old.blockRegressions && !next.blockRegressions
+      ? ['assert.blockRegressions is turned off, which counts only for later changes']
+      : []),
     ...(checksFewer ? ['assert.subscribers drops a channel'] : []),
   ];
 }

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { moreFaultsAdvice } from '../../checker/flag-advice.ts';
 import { reviewRace } from '../../fix/race.ts';
 import { type RolloutReview, reviewFailedRollout } from '../../fix/rollout.ts';
+import { regressionRule } from '../../lint/rules/upgrade.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
@@ -19,6 +20,7 @@ import { failuresOf, type RunPlan, type Trial, worstOf } from '../../trials/tria
 import { withBasePlan } from '../base/base-run.ts';
 import type { RunningContext } from '../context.ts';
 import type { Note } from '../result.ts';
+import { factsOf, regressionsBetween } from '../steps/failover-step.ts';
 import type { LintedChange } from '../steps/lint-change.ts';
 import { idsOf } from '../steps/reviewed-report.ts';
 import { routesStep } from '../steps/routes-step.ts';
@@ -117,6 +119,9 @@ async function judgeByRuns(
     if (!before.report.warnings?.some((old) => old.id === id))
       found.warnings.push(`warning ${id}: ${message}`);
   }
+  const [old, now] = [factsOf(before), factsOf(after)];
+  for (const { message } of old && now ? regressionsBetween(context.change, [old, now]) : [])
+    found.warnings.push(`warning ${regressionRule.id}: ${message}`);
   const gap = worstOf(await withSameFaults(before, after, plan, run));
   const stop = objected(found) ?? (gap && against(gap));
   if (stop) return stop;

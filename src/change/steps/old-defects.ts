@@ -8,6 +8,7 @@ import { checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { planField } from '../../plan/fields.ts';
 import { failsOnlyInCrash, hasCrashed } from '../../report/text/crash-text.ts';
+import { openReturnText } from '../../report/text/return-text.ts';
 import { type Inventory, inventoryOf, safeguardsOf } from '../../source/safeguards.ts';
 import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
 import { serverProgram, shells } from '../../source/server/trace.ts';
@@ -16,6 +17,7 @@ import { withBasePlan } from '../base/base-run.ts';
 import { doubtAbout } from '../compare/doubts.ts';
 import { isOldDefect } from '../compare/same-failure.ts';
 import type { RunningContext } from '../context.ts';
+import { factsOf } from './failover-step.ts';
 import type { LintedChange } from './lint-change.ts';
 import { findingsWithLossAllowed, reviewed } from './reviewed-report.ts';
 import { applyWaivers } from './waivers.ts';
@@ -59,7 +61,12 @@ export async function withoutOldDefects(
   });
   signal.throwIfAborted();
   const oldFailures = base?.failure === null ? failuresOf(base) : [];
-  if (!failures.some((one) => isOldDefect(oldFailures, one))) return report;
+  state.factsOfBase = base && factsOf(base);
+  if (!failures.some((one) => isOldDefect(oldFailures, one))) {
+    const open = base && openReturnText(base.report.faults);
+    if (open) state.warn('the base may have this failure too', `in its run, ${open}`);
+    return report;
+  }
   // What the base loses only in a crash excuses no loss in a deletion or in the rollout.
   const isOfCrash = base !== null && failsOnlyInCrash(base.report);
   if (isOfCrash && !failsOnlyInCrash(report)) return report;

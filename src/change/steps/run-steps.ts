@@ -6,6 +6,8 @@ import type { Trial } from '../../trials/trial.ts';
 import { earlyUpgrade } from '../../trials/upgrade-runs.ts';
 import type { Change } from '../change.ts';
 import type { Block, RunningContext } from '../context.ts';
+import type { Difference } from '../result.ts';
+import { failoverStep } from './failover-step.ts';
 import { gateRun } from './gate.ts';
 import type { LintedChange } from './lint-change.ts';
 import { withoutOldDefects } from './old-defects.ts';
@@ -15,15 +17,35 @@ import { planUpgrade, upgradeStep } from './upgrade-step.ts';
 export interface StepContext extends RunningContext<Change> {
   readonly linted: LintedChange | null;
   readonly hasNewRoutes: boolean;
+  readonly differences: readonly Difference[];
 }
 
 /** Each step skips itself where the change gives it nothing to test. The first block ends the check. */
 export async function runSteps(context: StepContext): Promise<Block | null> {
-  for (const step of [testFreshInstall, testRoutes, testUpgrade]) {
+  for (const step of [testFreshInstall, compareFailovers, testRoutes]) {
     const block = await step(context);
     if (block) return block;
   }
-  return null;
+  // Unless an old defect has had the base run, only the upgrade shows the base's failover.
+  const ofUpgrade = await testUpgrade(context);
+  const worse = await compareFailovers(context);
+  const { state, change } = context;
+  if (change.base && state.fresh && !state.failover && !isSameRedis(context)) {
+    const text =
+      "the handover, the grace period, the predicted outage and the servers' settings, because no fault was injected into the base";
+    state.notes.push({ level: 'notice', title: 'not compared with the base', text });
+  }
+  if (!ofUpgrade || !worse) return ofUpgrade ?? worse;
+  return {
+    reason: `${worse.reason}, and ${ofUpgrade.reason}`,
+    waysThrough: [...worse.waysThrough, ...ofUpgrade.waysThrough],
+  };
+}
+
+async function compareFailovers(context: StepContext): Promise<Block | null> {
+  const { change, linted, differences } = context;
+  if (!change.base || !linted || isSameRedis(context)) return null;
+  return failoverStep({ ...context, change }, linted, differences);
 }
 
 async function testFreshInstall(context: StepContext): Promise<Block | null> {

@@ -21,6 +21,7 @@ import type { BaseSetup, ComparedChange } from '../change.ts';
 import { settingsOf } from '../compare/read-change.ts';
 import type { Block, RunningContext } from '../context.ts';
 import type { UnblockingAdvice } from '../result.ts';
+import { factsOf } from './failover-step.ts';
 import { gateRun } from './gate.ts';
 import { type LintedChange, predictingRules } from './lint-change.ts';
 import { findingsWithLossAllowed, idsOf, reviewed } from './reviewed-report.ts';
@@ -66,7 +67,11 @@ export async function upgradeStep(
     isAccepted: (one) => rulingOn(one).verdict === 'pass',
     freshInstall: freshInstall(readEvents(fresh.reportDir)),
     names: { control: baseRestart },
-    run: runs.run,
+    async run(head, plan) {
+      const trial = await runs.run(head, plan);
+      state.factsOfBase ??= factsOf(trial);
+      return trial;
+    },
   }).catch((error: unknown) => {
     if (error instanceof UsageError && runs.trials.length === madeBefore)
       return skip(error.message);

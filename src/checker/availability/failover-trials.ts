@@ -126,7 +126,7 @@ function faultsThatLost(
   );
 }
 
-function outageMs(run: RunIndex, fault: IndexedFault): number {
+export function outageMs(run: RunIndex, fault: IndexedFault): number {
   const span = outageSpan(run, fault);
   if (span === null) return 0;
   const gaps = longestGaps(run, span.fromUs, span.toUs).map(({ fromUs, toUs }) => toUs - fromUs);

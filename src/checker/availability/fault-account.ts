@@ -27,6 +27,7 @@ import { upgradeFinding } from '../structure/upgrade.ts';
 import { appConsumersFinding } from './app-consumers.ts';
 import { doseFigures } from './dose-figures.ts';
 import { ownRestart } from './full-disk.ts';
+import { missedHandover } from './graceful-stop.ts';
 import { masterReturn } from './master-return.ts';
 import { withOpenEnd } from './outage/open-end.ts';
 import { outageFinding } from './outage/outage.ts';
@@ -200,6 +201,7 @@ function recordOf(
     ...(mode === 'restarted' && isMissed(fault, target, moments) && { missed: true }),
     ...(isRemoved && { removed: true }),
     ...(isHandoverOf(run, fault, target) ? { handover: true } : {}),
+    ...(missedHandover(run, fault, target) && { missedHandover: true }),
     ...(fault.traits?.joint && { joint: true }),
     ...(returned && { return: returned }),
     timeline: timelineOf(moments),

@@ -4,7 +4,7 @@ import { traitsOf } from '../../fault/catalogue.ts';
 import { defaultFault, type FaultRecord, type FaultTarget } from '../../model/fault.ts';
 import { isAimed, stepOfFault } from '../../model/fault-step.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
-import { secondMasters } from '../seen/second-masters.ts';
+import { secondMasters } from './second-masters.ts';
 import { isHandoverOf, type Moments } from './timeline.ts';
 
 type MasterReturn = NonNullable<FaultRecord['return']>;

@@ -1,9 +1,9 @@
 /** The timed lines of a failure. They come from the evidence alone, and name no cause. */
 import { quantity } from '../../model/text/quantity.ts';
+import type { MasterPeriod } from '../availability/master-periods.ts';
 import { namesText } from '../diagnostics/describe.ts';
 import type { IndexedFault } from '../run-index.ts';
 import { isFromFiles, type Loss } from './loss.ts';
-import type { MasterPeriod } from './master-periods.ts';
 
 export interface TimedLine {
   readonly atUs: number;

@@ -1,19 +1,18 @@
 /** Traces a loss: which process acknowledged the writes, and which was the master after it. */
+
 import { masteredShard } from '../../model/fault.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
-import { acknowledgedBy } from '../data/loss-window.ts';
-import type { LoadResult } from '../load-analysis.ts';
-import type { IndexedFault, RunIndex } from '../run-index.ts';
 import {
   endOf,
   type MasterPeriod,
   type Roles,
   rolesOf,
   type ServerProcess,
-} from './master-periods.ts';
-
-/** A change of role is seen up to a poll after it happened, µs. */
-export const slackUs = 1_000_000;
+  slackUs,
+} from '../availability/master-periods.ts';
+import { acknowledgedBy } from '../data/loss-window.ts';
+import type { LoadResult } from '../load-analysis.ts';
+import type { IndexedFault, RunIndex } from '../run-index.ts';
 
 /** The lost writes of one master. Times are µs since run start. */
 interface LostWrites {

@@ -43,7 +43,12 @@ import {
   readySooner,
   servicesWithoutListener,
 } from './services.ts';
-import { failedHooks, hooksOverGrace, hooksWithoutHandover } from './stop-hooks.ts';
+import {
+  failedHooks,
+  hooksOverGrace,
+  hooksWithoutHandover,
+  signalsWithoutEffect,
+} from './stop-hooks.ts';
 import { tiltWithoutDns } from './tilt.ts';
 import { unpersistedMasters } from './unpersisted.ts';
 import type { WarningEntry } from './warning.ts';
@@ -195,13 +200,22 @@ const entries = {
     },
   },
   'prestop-hook-over-grace': {
-    summary: 'a server or Sentinel with a preStop hook still ran when its grace period ended',
+    summary: "a server's or Sentinel's preStop hook still ran when its grace period ended",
     detect: hooksOverGrace,
     fix: {
       summary:
         'Give every wait in the hook a deadline, and a grace period that is longer than their sum',
       remedy: remedies.graceForHook,
       at: ['server-grace-period', ...inWorkload],
+    },
+  },
+  'sigterm-without-effect': {
+    summary: 'a server or Sentinel answered until its grace period ended, although no hook ran',
+    detect: signalsWithoutEffect,
+    fix: {
+      summary:
+        "If a shell starts the server, put exec before that command, because a shell does not pass SIGTERM on. Otherwise read in the server's log why it did not shut down",
+      at: inWorkload,
     },
   },
   'prestop-hook-without-handover': {

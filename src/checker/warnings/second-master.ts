@@ -1,7 +1,7 @@
 import { formatMs } from '../../model/duration.ts';
+import { secondMasters } from '../availability/second-masters.ts';
 import { askAtStart } from '../fixes/shared-advice.ts';
 import { ofKind } from '../run-index.ts';
-import { secondMasters } from '../seen/second-masters.ts';
 import type { WarningEntry } from './warning.ts';
 
 /** Whether such a master gets writes is a race, so a pass says little about the next restart. */

@@ -28,6 +28,7 @@ export const saidBy: Readonly<Partial<Record<RunRuleId, readonly string[]>>> = {
   'aof-never-synced': ['unsaved-writes-lost'],
   'full-coverage-required': ['full-coverage-required'],
   'quorum-needs-every-sentinel': ['sentinel-quorum-lost', 'sentinels-below-quorum'],
+  'masterauth-missing': ['replica-cannot-sync'],
   'slow-failure-detection': ['slow-failure-detection'],
   'no-write-fence': ['old-master-not-fenced', 'writes-to-old-master'],
   'start-ignores-sentinels': [
@@ -52,7 +53,9 @@ export function withSettingWarnings(
     ...warnings.map(({ id }) => id),
     ...findings.map(({ cause }) => cause?.id),
   ]);
-  const found = ofKind(events, 'setting-finding').map(({ finding }) => finding);
+  const found = ofKind(events, 'setting-finding').flatMap(({ finding, isLinted }) =>
+    isLinted ? [] : finding,
+  );
   const ids = new Set([...runRuleIds, ...found.map(({ id }) => id)]);
   // master-without-persistence reports this risk, and knows whether a fault has tested it.
   ids.delete(crashRuleId);

@@ -110,10 +110,12 @@ export async function completePlan(
   signal: AbortSignal,
 ): Promise<CompletedPlan> {
   let draft: Draft = {
-    values: { ...source, confine: true, onlyRedis: true, crash: true },
+    values: { ...source, confine: true, onlyRedis: true, crash: true, blockRegressions: true },
     comments: {
       confine: 'No pod of a test can reach an address outside the test cluster.',
       crash: 'After the deletions, kills the master once, as the out-of-memory killer does.',
+      blockRegressions:
+        'A pull request that makes the failover worse is blocked, unless it has a waiver.',
       onlyRedis: 'Deploys Redis and what it depends on; setup.include brings other objects back.',
       ...(source.set && { set: 'Switches on Redis, which the chart leaves off by default.' }),
     },

@@ -104,10 +104,13 @@ export const accessRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       if (!hasPassword(server) || !lacksMasterauth(server)) return null;
-      if (!followsItsOwnKind(server) && !followsPassword(server)) return null;
+      const { changesRole } = server;
+      if (!changesRole && !followsItsOwnKind(server) && !followsPassword(server)) return null;
       return {
         origin: originOf(server, 'requirepass'),
-        message: 'no replica can log in to its master, so none has the data',
+        message: changesRole
+          ? `${changesRole} has a password and no masterauth, so it cannot sync as a replica, which a failover makes it`
+          : 'no replica can log in to its master, so none has the data',
       };
     },
   },

@@ -149,6 +149,16 @@ export const safeguardRule: LintRule = {
   },
 };
 
+/** The required check finds this in its runs. It is listed with the rules, whose waiver it shares. */
+export const regressionRule = {
+  id: 'failover-regressed',
+  severity: {
+    errorWhen: 'the plan has assert.blockRegressions, and noise cannot explain the difference',
+  },
+  description: 'with run --base, the change makes a failover worse than it is in the base',
+  fix: { summary: 'Undo that part of the change, or accept its effect with a waiver' },
+} as const;
+
 export const upgradeRules: readonly LintRule[] = [
   {
     id: 'older-server-on-newer-data',

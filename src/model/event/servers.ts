@@ -16,6 +16,8 @@ export type ServerEvent =
 interface SettingFindingEvent {
   readonly kind: 'setting-finding';
   readonly finding: SettingFinding;
+  /** Lint gives this finding too, so only the comparison with a base reads it. */
+  readonly isLinted?: true;
 }
 
 /** The observer's first or changed view of one server. */

@@ -100,6 +100,9 @@ export const fault = object('One victim of one fault', {
       'The master was replaced on purpose when it was told to stop. Failure detection was not tested, and predictedMs does not apply',
     ),
   ),
+  missedHandover: optional(
+    flag('The master’s preStop hook has a failover command, and no failover began'),
+  ),
   return: optional(
     object(
       'For a killed or deleted master that a replica could replace: its first answer afterwards',

@@ -2,7 +2,7 @@ import { howToAllow } from '../../checker/data/allowed-loss.ts';
 import { findFault, traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { FaultRecord } from '../../model/fault.ts';
-import { masteredShard, silentFromMs } from '../../model/fault.ts';
+import { masteredShard, silentFromMs, upgradeFault } from '../../model/fault.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { faultClasses } from '../../model/schema/names.ts';
@@ -252,6 +252,8 @@ function withoutElection({ verdict, faults }: Report): readonly string[] {
     (fault.mode === 'promoted' || fault.timeline.promotedMs !== null) &&
     !fault.handover &&
     traitsOf(fault).takeover !== 'commanded';
+  if (faults.some(({ name }) => name === upgradeFault))
+    return ["the old pods' hooks and timers decide this outage, and not the new ones"];
   if (verdict !== 'pass') return [];
   const aborted = abortedElections(faults).map(({ id }) => id);
   if (aborted.length > 0)

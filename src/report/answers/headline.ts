@@ -22,11 +22,20 @@ export function headline(report: Report): string {
   if (verdict === 'fail' && failed.length > 0)
     return withStalledHost(report, failureText(report, failed));
   if (verdict === 'error') return errorText(report);
-  const done = [doneText(report), openReturnText(report.faults) ?? []].flat().join('; ');
+  const done = [doneText(report), missedHandoverText(report), openReturnText(report.faults)]
+    .filter((part) => part !== null)
+    .join('; ');
   const open = deciding.filter((check) => check.verdict === 'inconclusive');
   if (verdict !== 'inconclusive') return done;
   if (decidedText(report) === null) return `${done}; ${undecidedText(open)}`;
   return `${capitalised(afterDecided(report, undecidedText(open, 'there is ')))}. ${done}`;
+}
+
+function missedHandoverText({ faults }: Report): string | null {
+  const missed = faults.filter(({ missedHandover }) => missedHandover).length;
+  if (missed === 0) return null;
+  const often = faults.some(({ handover }) => handover) ? ` in ${plural(missed, 'fault')}` : '';
+  return `the master's preStop hook did not hand over${often}`;
 }
 
 /** At most one thing that broke in the set-up, and one that its users noticed. */

@@ -93,7 +93,7 @@ const maxFurtherAims = 2;
 export async function repeatMissedReturn(
   context: JudgingContext & RepeatContext,
   number: number,
-  repeats: Pick<Repeats, 'obstacle' | 'failover'>,
+  repeats: Omit<Repeats, 'undecided' | 'targets'>,
 ): Promise<void> {
   const { recorder, progress } = context;
   for (let further = 1; further <= maxFurtherAims; further++) {

@@ -6,6 +6,7 @@ import type { RunEvent } from '../../model/event.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type PodState, workloadOf } from '../../model/kube/pod.ts';
 import {
+  failoverRuleIds,
   isRaceRule,
   isSettingRule,
   type ReportedSettings,
@@ -27,7 +28,8 @@ import { wasRaced } from './races.ts';
 export type LintSettings = (
   objects: readonly KubeObject[],
   reports: readonly ReportedSettings[],
-) => readonly ProposedFinding[];
+  alsoLinted?: readonly string[],
+) => readonly (ProposedFinding & { readonly isLinted?: true })[];
 
 /** Records the findings, so that `check` has them without the manifests. Never throws. */
 export function recordSettingFindings(
@@ -39,16 +41,20 @@ export function recordSettingFindings(
   try {
     const reports = reportedSettings(recorder.events, setup);
     recordReportedFacts(setup, reports, recorder);
-    const isLinted = reports.length > 0 || setup.owners !== undefined;
-    const findings = (isLinted ? lint(setup.unmapped ?? setup.objects, reports) : []).flatMap(
-      (finding) => atResource(finding, setup) ?? [],
-    );
+    const hasReports = reports.length > 0 || setup.owners !== undefined;
+    const findings = (
+      hasReports ? lint(setup.unmapped ?? setup.objects, reports, failoverRuleIds) : []
+    ).flatMap((finding) => atResource(finding, setup) ?? []);
     // These objects are an upgrade's old files, and the new ones may correct them.
     for (const finding of findings.filter(({ id }) => !setup.upgrade || isSettingRule(id))) {
       // Lint never sees an operator's workloads, so their findings do not depend on the faults.
       if (!setup.owners && isRaceRule(finding.id) && !wasRaced(finding.id, recorder.events))
         continue;
-      record({ kind: 'setting-finding', finding: redacted(finding, redact) });
+      record({
+        kind: 'setting-finding',
+        finding: redacted(finding, redact),
+        ...(finding.isLinted && { isLinted: true }),
+      });
     }
   } catch (error) {
     const text = `the servers' settings were not linted: ${describeError(error)}`;
@@ -57,7 +63,7 @@ export function recordSettingFindings(
 }
 
 /** Moves a finding from an operator's object to its resource; null if an annotation there suppresses it. */
-function atResource(finding: SettingFinding, setup: Setup): SettingFinding | null {
+function atResource<T extends SettingFinding>(finding: T, setup: Setup): T | null {
   const { id, message, fix } = finding;
   const object = fix.place?.object ?? '';
   const place = resourcePlace(setup, object);
@@ -84,6 +90,9 @@ function recordReportedFacts(
   recordingAtEnd(recorder)({ kind: 'places', places, servers, ...(declared && { declared }) });
 }
 
+/** What decides whether a server can take another role. A secret is stored only as a mark. */
+const roleSettings = ['requirepass', 'masterauth', 'aclfile', 'replica-priority'];
+
 /** The settings in the first profiles, which no fault has changed, and the Sentinels' at that time. */
 export function reportedSettings(
   events: readonly RunEvent[],
@@ -104,12 +113,15 @@ export function reportedSettings(
       ? { pod: name, workload: workloadOf(pod), container: server.container }
       : null;
   };
+  const installed = events.find((event) => event.kind === 'server-settings')?.servers ?? [];
   const servers = events.flatMap((event): ReportedSettings[] => {
     if (event.kind !== 'server-profile') return [];
     const server = located(event.pod, redisPorts);
     if (event.stage !== 'before' || event.faultId !== first.faultId || !server) return [];
+    const all = installed.find(({ pod }) => pod === event.pod)?.settings ?? {};
+    const ofRoles = Object.entries(all).filter(([name]) => roleSettings.includes(name));
     const settings = Object.fromEntries(
-      Object.entries(event.settings).map(([name, value]) => [name, [value]]),
+      [...Object.entries(event.settings), ...ofRoles].map(([name, value]) => [name, [value]]),
     );
     return [{ ...server, role: event.master ? 'master' : 'replica', settings }];
   });

@@ -41,7 +41,15 @@ function outcome(...failures) {
 /** @param outcomes by the kind of run, in order; further runs pass */
 async function check(
   outcomes,
-  { jobs = 1, values = {}, first = 'beside', installed = {}, leftovers = [] } = {},
+  {
+    jobs = 1,
+    values = {},
+    first = 'beside',
+    installed = {},
+    leftovers = [],
+    events = {},
+    request: more = {},
+  } = {},
 ) {
   const [kinds, places, work] = [[], [], process.cwd()];
   const ended = { beside: Promise.withResolvers(), 'fresh-install': Promise.withResolvers() };
@@ -58,14 +66,17 @@ async function check(
     folder.write('report.html', '<body>\n<main>\n<h1>');
     folder.write('summary.md', `## ${report.verdict}`);
     ended[kind]?.resolve();
-    writeEvents(folder.path, [{ kind: 'routes', faultId: null, clients: [] }]);
+    writeEvents(folder.path, [
+      { kind: 'routes', faultId: null, clients: [] },
+      ...(events[kind] ?? []),
+    ]);
     return { report };
   }
   const said = [];
   const runner = { ...runnerWith(2, run), close: async () => leftovers };
   const running = { ...calmContext, progress: { say: (text) => said.push(text) }, runner };
   const source = { ...emptySource, values: { manifests: 'redis.yaml', ...values } };
-  const request = { base: '../base', planPath: null, source, failOn: 'failure', jobs };
+  const request = { base: '../base', planPath: null, source, failOn: 'failure', jobs, ...more };
   return {
     ...(await checkAgainstRef(request, running, new AbortController().signal)),
     kinds,
@@ -118,6 +129,85 @@ test('a cluster that cannot be deleted turns a pass into an error, and leaves a 
     reason: 'cannot clean up',
   });
   expect((await check({ upgrade: [outcome(unapplied)] }, options)).verdict).toBe('fail');
+});
+
+describe('a worse failover', () => {
+  const reported = { kind: 'server-profile', stage: 'before', settings: {} };
+  const finding = { id: 'masterauth-missing', message: 'no masterauth', evidence: [], fix: {} };
+  const events = {
+    'fresh-install': [reported, { kind: 'setting-finding', finding, isLinted: true }],
+    upgrade: [reported],
+  };
+  const on = 'blockRegressions: true';
+  function compared([base, head], request = {}, given = events) {
+    writeFileSync('../base/own.yaml', `assert: {${base}}`);
+    writeFileSync('own.yaml', `assert: {${head}}`);
+    return check({}, { events: given, request: { planPath: 'own.yaml', ...request } });
+  }
+  const waive = (file, entry) =>
+    writeFileSync(
+      file,
+      read(file).replace(
+        '  name: old\n',
+        `$&  annotations: {redis-k8s-chaos/lint-ignore: ${entry}}\n`,
+      ),
+    );
+
+  test.each([
+    [on, on],
+    [on, ''],
+    ['', on],
+  ])('blocks with {%s} in the base and {%s} in the change, and adds no run', async (...plans) => {
+    const result = await compared(plans);
+    expect(result).toMatchObject({
+      blocks: true,
+      verdict: 'fail',
+      reason: 'this change makes the failover worse',
+      kinds: ['fresh-install', 'upgrade'],
+    });
+    expect(result.waysThrough[0].snippet.text).toContain('lint-ignore: failover-regressed');
+    expect(read('report/comment.md')).toContain('now break masterauth-missing');
+  });
+
+  test('is a warning in the headline of a plan without the field', async () => {
+    expect((await compared(['', ''])).blocks).toBe(false);
+    expect(read('report/index.html')).toContain('PASS, with a worse failover');
+    expect((await compared(['', ''], { failOn: 'warning' })).blocks).toBe(true);
+  });
+
+  test('is none if the base breaks the rule too', async () => {
+    const same = { ...events, upgrade: events['fresh-install'] };
+    expect((await compared([on, on], {}, same)).failover.regressions).toEqual([]);
+  });
+
+  test('passes with a waiver, until the base has that waiver too', async () => {
+    waive('redis.yaml', 'failover-regressed');
+    const { blocks, notes } = await compared([on, on]);
+    expect([blocks, notes.find(({ isWaiver }) => isWaiver).text]).toEqual([
+      false,
+      expect.stringContaining('now break masterauth-missing'),
+    ]);
+    waive('../base/redis.yaml', 'failover-regressed');
+    const again = await compared([on, on]);
+    expect(again.waysThrough[0].snippet.text).toContain('failover-regressed (REASON)');
+  });
+
+  test.each([
+    ['', 'planned', false],
+    ['planned', 'planned', true],
+    ['earlier', 'planned', false],
+    ['', 'REASON', true],
+  ])('with the reason "%s" in the base plan and "%s" in the change, blocks: %s', async (...row) => {
+    const planOf = (reason) => (reason ? `${on}, acceptRegression: ${reason}` : on);
+    expect((await compared([planOf(row[0]), planOf(row[1])])).blocks).toBe(row[2]);
+  });
+
+  test('is not compared where the base met no fault, and a note says so', async () => {
+    const unformed = { ...outcome({ id: 'topology-formed' }), faults: [] };
+    const result = await check({ upgrade: [unformed] }, { events });
+    expect(result.failover).toBeUndefined();
+    expect(result.notes.map(({ title }) => title)).toContain('not compared with the base');
+  });
 });
 
 describe('a fresh install that fails', () => {

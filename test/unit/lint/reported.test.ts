@@ -33,6 +33,7 @@ const healthy: Readonly<Record<string, string>> = {
   appendonly: 'yes',
   appendfsync: 'everysec',
   save: '',
+  aclfile: '',
   maxmemory: '500000000',
   'cluster-enabled': 'no',
   'cluster-require-full-coverage': 'yes',
@@ -67,6 +68,7 @@ const breaking: Readonly<Record<SettingRuleId, typeof healthy>> = {
   'quorum-needs-every-sentinel': { quorum: '3' },
   'slow-failure-detection': { downAfterMs: '60000' },
   'no-write-fence': { 'min-replicas-to-write': '0' },
+  'masterauth-missing': { requirepass: '[the password]', masterauth: '' },
   'no-room-for-fork': { maxmemory: '1000000000' },
   'limit-without-maxmemory': { maxmemory: '0' },
   'crash-loses-data': { appendonly: 'no', save: '60 1' },
@@ -82,6 +84,29 @@ describe('the rules on reported settings', () => {
     expect(found({})).toEqual([]);
     const silent = reportsWith({}).map((one) => ({ ...one, settings: {} }));
     expect(lintSettings(objectsWith(hidden), silent)).toEqual([]);
+  });
+
+  test.each([
+    ['redis-1', { masterauth: [''] }, ['masterauth-missing']],
+    ['redis-0', { appendonly: ['no'] }, ['persistence-off']],
+    ['redis-0', { appendonly: ['no'], 'replica-priority': ['0'] }, []],
+    ['redis-1', {}, []],
+  ])('judge %s with %j for each role that a failover can give it', (pod, own, ids) => {
+    const login = { requirepass: '[the password]', masterauth: '[the password]' };
+    const reports = reportsWith(login).map((one) =>
+      one.pod === pod && one.role !== 'sentinel'
+        ? { ...one, settings: { ...one.settings, ...own } }
+        : one,
+    );
+    const findings = lintSettings(objectsWith(hidden), reports);
+    expect(findings.map(({ id }) => id)).toEqual(ids);
+    for (const { evidence } of findings) expect(evidence[0]).toContain(pod);
+  });
+
+  test('want no masterauth where no failover changes a role', () => {
+    const reports = reportsWith(breaking['masterauth-missing']);
+    const idsOf = (some) => lintSettings(objectsWith(hidden), some).map(({ id }) => id);
+    expect(idsOf(reports.filter(({ role }) => role === 'master'))).toEqual([]);
   });
 
   test('show what the master said, and a place in the manifests', () => {

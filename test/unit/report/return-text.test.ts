@@ -56,3 +56,12 @@ test('an aimed return begins a new series in a trend', () => {
   expect(question(attempts('hit'))).not.toEqual(question([faultOf({})]));
   expect(question(attempts('hit'))).toEqual(question(attempts('missed', 'waited')));
 });
+
+test('a hook that does not hand over is in the headline', () => {
+  const [missed, handed] = [{ missedHandover: true }, { id: 'f2', handover: true }];
+  const text = (...all) =>
+    headline(reportOf({ faults: all.map((one) => ({ ...faultOf({}), ...one })) }));
+  expect(text(missed)).toMatch(/; the master's preStop hook did not hand over$/);
+  expect(text(missed, handed)).toMatch(/did not hand over in 1 fault$/);
+  expect(text(handed)).not.toContain('hook');
+});

@@ -1,7 +1,7 @@
 /** The cause of a loss, as a function of its events. The entries only have the words and the advice. */
 import type { Symptom } from '../../../model/verdict/symptom.ts';
-import { hadTwoMasters, isFromFiles, type Loss, slackUs } from '../../seen/loss.ts';
-import { endOf } from '../../seen/master-periods.ts';
+import { endOf, slackUs } from '../../availability/master-periods.ts';
+import { hadTwoMasters, isFromFiles, type Loss } from '../../seen/loss.ts';
 import { has, relatedSymptoms, symptomsOfKind } from '../cause.ts';
 import { affectedShards, type CauseContext } from '../context.ts';
 import type { sentinelCauses } from '../topology/sentinels.ts';

@@ -1,5 +1,5 @@
+import { rolesOf } from '../../../../src/checker/availability/master-periods.ts';
 import { traceLoss } from '../../../../src/checker/seen/loss.ts';
-import { rolesOf } from '../../../../src/checker/seen/master-periods.ts';
 import { topologyOf } from '../../../../src/topology/catalogue.ts';
 import { serverView, unreachable } from '../../topology/replication-world.ts';
 import { at, indexedFault } from '../small-index.ts';

@@ -78,8 +78,17 @@ describe('prestop-hook-failed', () => {
       seenAt(2000, { ...serverView(0, null), uid: 'uid-0/sentinel' }),
       failed('exited with 1'),
     ];
-    const [{ message }] = failedHooks({ events, faults: [sentinelFault({})] });
+    const [{ message }] = failedHooks({ ...sentinelIndex(events), faults: [sentinelFault({})] });
     expect(message.includes('The Sentinel in that pod')).toBe(isSaid);
+  });
+  test('doubts no handover that the run saw', () => {
+    const messageWith = (...events) => {
+      const stopped = seenAt(25_000, unreachable(serverView(0, null)));
+      const run = sentinelIndex([...events, stopped, failed('exited with 1')]);
+      return failedHooks({ ...run, faults: [sentinelFault({})] })[0].message;
+    };
+    expect(messageWith(promoted)).toContain('its master did hand over');
+    expect(messageWith()).toContain('may have stopped without');
   });
   test('is not raised without a failure, or when the fault gave the hook no chance', () => {
     expect(evidenceOf(id, [])).toBeUndefined();
@@ -133,8 +142,8 @@ describe('prestop-hook-without-handover', () => {
 });
 
 describe('prestop-hook-over-grace', () => {
-  const stopsAt = (ms: number, hooked = 'redis') =>
-    evidenceOf('prestop-hook-over-grace', [
+  const stopsAt = (ms: number, hooked = 'redis', more = [], id = 'prestop-hook-over-grace') =>
+    evidenceOf(id, [
       at(1000, { kind: 'pre-stop', containers: [hooked] }),
       seenAt(2000, serverView(0, null)),
       at(10_100, {
@@ -143,7 +152,29 @@ describe('prestop-hook-over-grace', () => {
         pod: podOf(0, { terminating: true, graceSeconds: 30 }),
       }),
       seenAt(ms, unreachable(serverView(0, null))),
+      ...more,
     ]);
+  const exits = (exitCode) =>
+    at(43_000, {
+      kind: 'pod',
+      part: 'redis',
+      pod: podOf(0, { containers: [{ name: 'redis', state: 'terminated', exitCode }] }),
+    });
+  const hookFailed = at(44_000, { kind: 'hook-failed', faultId: 'f1', pod: 'redis-0', lines: [] });
+
+  test.each([
+    ['hook', 'exits when SIGTERM comes at last', 40_200, 'redis', [exits(0)]],
+    ['hook', 'is killed 2 s after the grace period', 42_200, 'redis', [exits(137)]],
+    ['signal', 'is killed as the grace period ends', 40_200, 'redis', [exits(137)]],
+    ['signal', 'outlives a hook that failed', 40_200, 'redis', [hookFailed]],
+    ['signal', 'has no hook', 40_200, 'exporter', []],
+    [null, 'stops in time', 35_000, 'exporter', [exits(0)]],
+  ])('the %s is blamed for a server that %s', (blamed, _, ms, hooked, more) => {
+    const raised = ['prestop-hook-over-grace', 'sigterm-without-effect'].map(
+      (id) => stopsAt(ms, hooked, more, id) !== undefined,
+    );
+    expect(raised).toEqual([blamed === 'hook', blamed === 'signal']);
+  });
 
   test('is raised when the server ran to the end of the grace period', () => {
     expect(stopsAt(40_100)).toEqual([

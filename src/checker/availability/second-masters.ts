@@ -1,6 +1,5 @@
 import type { IndexedFault, RunIndex } from '../run-index.ts';
-import { slackUs } from './loss.ts';
-import { endOf, rolesOf } from './master-periods.ts';
+import { endOf, rolesOf, slackUs } from './master-periods.ts';
 
 interface SecondMaster {
   readonly pod: string;

@@ -1,6 +1,9 @@
 /** Which process was a master when, from the servers' own answers. Times are µs since run start. */
 import type { RunIndex } from '../run-index.ts';
 
+/** A change of role is seen up to a poll after it happened, µs. */
+export const slackUs = 1_000_000;
+
 export interface ServerProcess {
   readonly pod: string;
   readonly uid: string;

@@ -1,0 +1,205 @@
+/**
+ * `npm run measure -- fixes [COMMIT…] --clones DIR [--keep DIR] [--jobs N] [--again] [-- FLAGS]` puts
+ * the commits of bench/real-fixes.yaml to the required check, and prints the table of all results in
+ * the `--keep` folder. A fix is the base, and its parent is the change. `--clones` has a clone of each
+ * publisher's repository. `--again` makes no run, and judges the kept reports with this checkout.
+ */
+import { execFile, execFileSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { parse, parseDocument, stringify } from 'yaml';
+import { ownCli } from '../../bench/beside-release.ts';
+import { checkAgainstRef } from '../../src/change/against-ref.ts';
+import type { ChangeResult } from '../../src/change/result.ts';
+import { badgeOf } from '../../src/change/result-text.ts';
+import { isFailure } from '../../src/model/verdict/finding.ts';
+import type { Runner } from '../../src/run/jobs/runner.ts';
+import { judgeAgain } from '../../src/stored/judge-stored.ts';
+
+interface Commit {
+  readonly commit: string;
+  readonly chart: string;
+  readonly values: object;
+  readonly crash?: false;
+  /** For a fix. */
+  readonly defect?: string;
+  readonly signs?: readonly string[];
+  readonly guided?: true;
+  /** For a harmless commit. */
+  readonly change?: string;
+}
+
+export const pinned: {
+  readonly charts: Readonly<Record<string, { readonly clone: string; readonly path: string }>>;
+  readonly fixes: readonly Commit[];
+  readonly harmless: readonly Commit[];
+} = parse(readFileSync(join(import.meta.dirname, '../../bench/real-fixes.yaml'), 'utf8'));
+
+const planPath = '.github/redis-chaos.yaml';
+const checkDeadlineMs = 3_600_000;
+
+/** Writes the chart of one revision, with the library chart of the same repository, and the values. */
+function checkOut(clones: string, { chart, values }: Commit, revision: string, dir: string): void {
+  const { clone = '', path = '' } = pinned.charts[chart] ?? {};
+  const unpack = (from: string, to: string): void => {
+    mkdirSync(to, { recursive: true });
+    const archive = ['-C', join(clones, clone), 'archive', `${revision}:${from}`];
+    execFileSync('tar', ['-xC', to], { input: execFileSync('git', archive, { maxBuffer: 1e8 }) });
+  };
+  const chartDir = join(dir, path.slice(path.lastIndexOf('/') + 1));
+  unpack(path, chartDir);
+  const { dependencies = [] } = parse(readFileSync(join(chartDir, 'Chart.yaml'), 'utf8'));
+  for (const { name } of dependencies)
+    unpack(join(dirname(path), name), join(chartDir, 'charts', name));
+  writeFileSync(join(dir, 'values.yaml'), stringify(values));
+}
+
+function prepare(clones: string, one: Commit, dir: string, cli: string): void {
+  const [base, change] = [join(dir, 'base'), join(dir, 'change')];
+  const parent = `${one.commit}^`;
+  rmSync(dir, { recursive: true, force: true });
+  checkOut(clones, one, one.defect ? one.commit : parent, base);
+  checkOut(clones, one, one.defect ? parent : one.commit, change);
+  const chart = pinned.charts[one.chart]?.path.split('/').at(-1) ?? '';
+  execFileSync('git', ['init', '--quiet'], { cwd: base });
+  const init = [cli, 'init', '--chart', `./${chart}`, '--values', 'values.yaml'];
+  execFileSync(process.execPath, init, { cwd: base, stdio: 'pipe' });
+  const plan = parseDocument(readFileSync(join(base, planPath), 'utf8'));
+  if (one.crash === false) plan.setIn(['faults', 'crash'], false);
+  writeFileSync(join(base, planPath), String(plan));
+  cpSync(join(base, '.github'), join(change, '.github'), { recursive: true });
+}
+
+/** A check that blocks exits with 1, so only its output counts. */
+function check(dir: string, cli: string, flags: readonly string[]): Promise<void> {
+  const words = [cli, 'run', planPath, '--base', '../base', '--json', '--jobs', '1', ...flags];
+  const options = { cwd: join(dir, 'change'), timeout: checkDeadlineMs, maxBuffer: 1e9 };
+  return new Promise((done) => {
+    execFile(process.execPath, words, options, (_, stdout, stderr) => {
+      writeFileSync(join(dir, 'log.txt'), stderr);
+      if (stdout) writeFileSync(join(dir, 'result.json'), stdout);
+      done();
+    });
+  });
+}
+
+/** Answers each run with the kept report of its name. A run that was set aside came first. */
+function keptRuns(reportDir: string): Runner {
+  const served = new Set<string>();
+  return {
+    jobs: 1,
+    close: async () => [],
+    inTurn: (_, work) =>
+      work(async ({ name, plan }) => {
+        const names =
+          name === 'fresh-install'
+            ? ['']
+            : [`${name}-after-failover`, `${name}-with-restart`, name];
+        const kept = names
+          .map((one) => join(reportDir, one))
+          .find((dir) => !served.has(dir) && existsSync(join(dir, 'report.json')));
+        if (kept === undefined) throw new Error(`${reportDir} has no run ${name}`);
+        served.add(kept);
+        cpSync(kept, plan.reportDir, { recursive: true });
+        const report = judgeAgain(
+          kept,
+          JSON.parse(readFileSync(join(kept, 'report.json'), 'utf8')),
+        );
+        return { report, failure: null, reported: [], oneOffMs: 0, wasBesideOthers: false };
+      }),
+  };
+}
+
+async function checkAgain(dir: string): Promise<void> {
+  const reportDir = join(dir, 'again');
+  rmSync(reportDir, { recursive: true, force: true });
+  process.chdir(join(dir, 'change'));
+  const { plan } = JSON.parse(readFileSync('report/report.json', 'utf8'));
+  const source = { values: { provider: plan.provider.name, reportDir }, origins: {} };
+  const signal = AbortSignal.timeout(checkDeadlineMs);
+  const progress = { phase() {}, say() {}, status() {}, end() {} };
+  const result = await checkAgainstRef(
+    { base: '../base', planPath, source, failOn: 'error', jobs: 1 },
+    { runner: keptRuns(resolve('report')), stateDir: reportDir, progress, signal },
+    signal,
+  );
+  writeFileSync(join(dir, 'result.json'), JSON.stringify(result));
+}
+
+/** The ids of everything that blocks. */
+export function blocksOf({ failover, runs, lint }: ChangeResult): readonly string[] {
+  const ids = [
+    ...(failover?.regressions ?? []).flatMap((one) => (one.blocks ? (one.rule ?? one.kind) : [])),
+    ...(lint?.findings ?? []).flatMap(({ id, blocks }) => (blocks ? id : [])),
+    ...runs.flatMap(({ stage, report }) =>
+      (report.verdict === 'fail' ? report.checks.filter(isFailure) : [])
+        .flatMap(({ id, cause }) => [id, cause?.id ?? []].flat())
+        // The rollout stops the base's pods, so its failure is no sign of the change's defect.
+        .map((id) => (stage === 'upgrade' ? `upgrade: ${id}` : id)),
+    ),
+  ];
+  return [...new Set(ids)];
+}
+
+export function outcomeOf({ signs }: Pick<Commit, 'signs'>, result: ChangeResult): string {
+  if (!result.blocks) return signs ? 'missed' : 'passed';
+  if (result.verdict !== 'fail') return 'no verdict';
+  if (!signs) return 'blocked';
+  return blocksOf(result).some((id) => signs.includes(id))
+    ? 'caught'
+    : 'blocked for another reason';
+}
+
+function rowOf(one: Commit, dir: string): string {
+  const file = join(dir, 'result.json');
+  const result: ChangeResult | null = existsSync(file)
+    ? JSON.parse(readFileSync(file, 'utf8'))
+    : null;
+  const why = result && (blocksOf(result).join(', ') || badgeOf(result));
+  const cells = [
+    `${one.chart} ${one.commit}${one.guided ? ' †' : ''}`,
+    one.defect ?? one.change,
+    result ? outcomeOf(one, result) : 'not run',
+    why ?? '',
+  ];
+  return `| ${cells.join(' | ')} |`;
+}
+
+export async function measureRealFixes(args: string[]): Promise<number> {
+  const end = args.includes('--') ? args.indexOf('--') : args.length;
+  const { values, positionals } = parseArgs({
+    args: args.slice(0, end),
+    allowPositionals: true,
+    options: {
+      clones: { type: 'string' },
+      keep: { type: 'string', default: 'reports/real-fixes' },
+      jobs: { type: 'string', default: '1' },
+      again: { type: 'boolean', default: false },
+      cli: { type: 'string', default: ownCli },
+    },
+  });
+  const all = [...pinned.fixes, ...pinned.harmless];
+  const unknown = positionals.find((name) => !all.some(({ commit }) => commit === name));
+  if (unknown || (!values.clones && !values.again)) {
+    console.error(`measure: ${unknown ? `no commit ${unknown} is pinned` : 'name --clones DIR'}`);
+    return 64;
+  }
+  const [keep, cli] = [resolve(values.keep), resolve(values.cli)];
+  const queue = all.filter(
+    ({ commit }) => positionals.length === 0 || positionals.includes(commit),
+  );
+  const work = async (): Promise<void> => {
+    for (let one = queue.shift(); one; one = queue.shift()) {
+      const dir = join(keep, one.commit);
+      if (!values.again) {
+        prepare(resolve(values.clones ?? ''), one, dir, cli);
+        await check(dir, cli, args.slice(end + 1));
+      } else if (existsSync(join(dir, 'change/report/report.json'))) await checkAgain(dir);
+    }
+  };
+  await Promise.all(Array.from({ length: values.again ? 1 : Number(values.jobs) }, work));
+  console.log('| commit | defect or change | outcome | what blocks |\n|---|---|---|---|');
+  for (const one of all) console.log(rowOf(one, join(keep, one.commit)));
+  return 0;
+}

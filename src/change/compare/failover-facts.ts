@@ -1,0 +1,80 @@
+/** What one side's run shows of its failover. Pure. */
+import { outageMs } from '../../checker/availability/failover-trials.ts';
+import { usedUpGrace } from '../../checker/availability/graceful-stop.ts';
+import { type IndexedFault, ofKind, type RunIndex } from '../../checker/run-index.ts';
+import { recoveryOf } from '../../checker/structure/convergence.ts';
+import { hidesState } from '../../checker/structure/judgement.ts';
+import { defaultFault, upgradeFault } from '../../model/fault.ts';
+import { firstAttemptOf } from '../../model/fault-step.ts';
+import type { Report } from '../../model/report.ts';
+import { failoverRuleIds, type SettingFinding } from '../../model/setting-rules.ts';
+import { violationText } from '../../topology/violation-text/violation-text.ts';
+
+/** One master that was told to stop. */
+export interface Stop {
+  /** Null where no replica could take over. */
+  readonly isHandover: boolean | null;
+  /** What ran to the end of the grace period; null if the pod had none to speak of. */
+  readonly overGrace: readonly string[] | null;
+}
+
+export interface FailoverFacts {
+  readonly stops: readonly Stop[];
+  /** Of a deletion, a held one if there is any; null without a deletion. */
+  readonly outageMs: number | null;
+  /** Null unless a replica can take over, after a known timeout. */
+  readonly timers: { readonly timeoutMs: number; readonly predictedMs: number } | null;
+  /** Null if no server reported its settings. */
+  readonly brokenRules: readonly SettingFinding[] | null;
+  /** By the id of each planned fault: what stayed wrong to its end, by kind. */
+  readonly symptoms: ReadonlyMap<string, ReadonlyMap<string, string>>;
+  readonly hasMissedReturn: boolean;
+}
+
+/** For an upgrade's run, these are the facts of the old pods. */
+export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts {
+  const stopsIn = (name: string) =>
+    faults.flatMap((record) => {
+      const fault = run.faults.find(({ id }) => id === record.id);
+      const isDecided = record.verdict !== 'inconclusive' && fault?.landing?.landed;
+      const counts = isDecided && record.name === name && record.target.role === 'master';
+      return counts && !record.joint ? { fault, record } : [];
+    });
+  const deletions = stopsIn(defaultFault);
+  // The upgrade of a single server begins with no deletion, but stops the old pod in the same way.
+  const stops = (deletions.length > 0 ? deletions : stopsIn(upgradeFault)).map(
+    ({ fault, record }): Stop => ({
+      isHandover:
+        record.name === defaultFault && run.timing.promotion ? record.handover === true : null,
+      overGrace: usedUpGrace(run, fault, record.target)?.map(({ subject }) => subject) ?? null,
+    }),
+  );
+  const timed = deletions.findLast(({ fault }) => fault.held) ?? deletions.at(-1);
+  const { promotion, silenceMs } = run.timing;
+  const hasReported = ofKind(run.events, 'server-profile').length > 0;
+  const broken = ofKind(run.events, 'setting-finding').map(({ finding }) => finding);
+  const aims = faults.flatMap((record) => record.return?.aim ?? []);
+  return {
+    stops,
+    outageMs: timed ? outageMs(run, timed.fault) : null,
+    timers:
+      promotion && run.timingKnown ? { timeoutMs: silenceMs, predictedMs: promotion.highMs } : null,
+    brokenRules: hasReported ? broken.filter(({ id }) => failoverRuleIds.includes(id)) : null,
+    symptoms: new Map(run.faults.map((one) => [firstAttemptOf(one.id), lastingSymptoms(run, one)])),
+    hasMissedReturn: aims.includes('missed'),
+  };
+}
+
+/** What the servers said was wrong throughout the last stability window of a fault. */
+function lastingSymptoms(run: RunIndex, fault: IndexedFault): ReadonlyMap<string, string> {
+  const sinceUs = fault.endUs - run.timing.stableMs * 1000;
+  const last = recoveryOf(run, fault).parts.filter(({ toUs }) => toUs > sinceUs);
+  const lasting = (last.at(-1)?.violations ?? []).filter(
+    (one) =>
+      !hidesState(one) &&
+      last.every(({ violations }) =>
+        violations.some(({ violation }) => violation.kind === one.violation.kind),
+      ),
+  );
+  return new Map(lasting.map((one) => [one.violation.kind, violationText(one.violation)]));
+}

@@ -1,0 +1,120 @@
+import { describe, expect, test } from 'vitest';
+import { failoverFacts } from '../../../src/change/compare/failover-facts.ts';
+import { regressionsOf } from '../../../src/change/compare/regressions.ts';
+import { indexEvidence } from '../../../src/checker/index-evidence.ts';
+import { evidenceOf, knownBadRun } from '../checker/stored/stored-run.ts';
+import { objectsWith } from '../lint/build.ts';
+
+/** Goal: only facts that noise cannot explain are sure, and each has a case that is not. */
+
+const [good, noHandover, slow] = [
+  { isHandover: true, overGrace: [] },
+  { isHandover: false, overGrace: [] },
+  { isHandover: true, overGrace: ['redis-0/redis'] },
+];
+const timers = (timeoutMs) => ({ timers: { timeoutMs, predictedMs: timeoutMs + 2000 } });
+const hook = (command) => ({
+  container: { lifecycle: { preStop: { exec: { command: ['sh', '-c', command] } } } },
+});
+
+function side({ parts = hook('true'), assert = {}, ...facts } = {}) {
+  return {
+    source: { objects: objectsWith(parts) },
+    assert: { loss: 'window', outageBudgetMs: null, ...assert },
+    facts: {
+      stops: [good],
+      outageMs: 1000,
+      ...timers(5000),
+      brokenRules: [],
+      symptoms: new Map(),
+      hasMissedReturn: false,
+      ...facts,
+    },
+  };
+}
+
+const found = (base, head) =>
+  regressionsOf(side(base), side(head), []).map(
+    ({ kind, rule = kind, isSure }) => `${rule}${isSure ? '' : '?'}`,
+  );
+
+test('measured seconds decide nothing', () => {
+  expect(found({}, { outageMs: 60_000, parts: hook('false') })).toEqual([]);
+});
+
+describe.each([
+  ['handover-gone', noHandover],
+  ['grace-used-up', slow],
+])('%s', (kind, bad) => {
+  const edited = { parts: hook('false') };
+
+  test.each([
+    ['a hook', edited.parts],
+    ['the image', { container: { ...hook('true').container, image: 'redis:8.2' } }],
+    ['the grace period', { ...hook('true'), pod: { terminationGracePeriodSeconds: 9 } }],
+  ])('is sure if every deletion is bad, and the change edits %s', (_, parts) => {
+    expect(found({}, { stops: [bad, bad, bad], parts })).toEqual([kind]);
+  });
+
+  test('is only a warning if one deletion is good, or only a setting changes', () => {
+    expect(found({}, { stops: [bad, good, bad], ...edited })).toEqual([`${kind}?`]);
+    const parts = { ...hook('true'), conf: ['hz 20'] };
+    expect(found({}, { stops: [bad, bad, bad], parts })).toEqual([`${kind}?`]);
+  });
+
+  test.each([[[]], [[bad]], [[good, bad]]])('needs good deletions in the base, not %j', (stops) => {
+    expect(found({ stops }, { stops: [bad], ...edited })).toEqual([]);
+  });
+});
+
+test.each([
+  [5000, 15_000, null, ['outage-longer']],
+  [5000, 10_000, null, ['outage-longer']],
+  [1000, 5000, null, []],
+  [30_000, 46_000, null, []],
+  [5000, 15_000, 17_000, []],
+  [5000, 15_000, 16_000, ['outage-longer']],
+])('a timeout from %d to %d ms, with the base budget %s, gives %j', (from, to, budget, kinds) => {
+  expect(found({ ...timers(from), assert: { outageBudgetMs: budget } }, timers(to))).toEqual(kinds);
+});
+
+test("the change's own budget accepts nothing, and an unknown timeout shows nothing", () => {
+  const longer = { ...timers(15_000), assert: { outageBudgetMs: 60_000 } };
+  expect(found({}, longer)).toEqual(['outage-longer']);
+  expect(found({ timers: null }, longer)).toEqual([]);
+});
+
+test('a rule counts if only the change breaks it, and the plan wants the data kept', () => {
+  const broken = (...ids) => ({ brokenRules: ids.map((id) => ({ id, message: '', fix: {} })) });
+  const both = broken('masterauth-missing', 'no-write-fence');
+  expect(found({}, both)).toEqual(['masterauth-missing', 'no-write-fence']);
+  expect(found(broken('no-write-fence'), both)).toEqual(['masterauth-missing']);
+  expect(found({}, { ...both, assert: { loss: 'any' } })).toEqual(['masterauth-missing']);
+  expect(found(broken('persistence-off'), broken('data-not-persistent'))).toEqual([]);
+  expect(found({ brokenRules: null }, both)).toEqual([]);
+});
+
+test('a further symptom counts after a fault that both sides fail', () => {
+  const after = (id, ...kinds) => ({
+    symptoms: new Map([[id, new Map(kinds.map((kind) => [kind, kind]))]]),
+  });
+  const [old, now] = [after('f1', 'twice'), after('f1', 'twice', 'dead')];
+  expect(found(old, now)).toEqual(['further-symptom']);
+  expect(found({ ...old, hasMissedReturn: true }, now)).toEqual(['further-symptom?']);
+  expect(found(now, old)).toEqual([]);
+  expect(found(old, after('f2', 'dead'))).toEqual([]);
+});
+
+test('the facts of a recorded run have its stops, its timers and what lasted', () => {
+  const factsOf = (name) => {
+    const stored = knownBadRun(name);
+    return failoverFacts(indexEvidence(evidenceOf(stored)), stored.report);
+  };
+  const kindsOf = ({ symptoms }) => [...symptoms.get('f1').keys()];
+  const healthy = factsOf('control-sentinels');
+  expect(healthy.stops).toEqual([{ isHandover: false, overGrace: [] }]);
+  expect(healthy.timers.predictedMs).toBe(healthy.timers.timeoutMs + 2000);
+  expect(healthy.outageMs).toBeGreaterThan(0);
+  expect(kindsOf(healthy)).toEqual([]);
+  expect(kindsOf(factsOf('sentinel-ghosts'))).not.toEqual([]);
+});
