@@ -16,6 +16,7 @@ const killedExitCode = 137;
 export interface UsedUpGrace {
   /** `POD/CONTAINER`. */
   readonly subject: string;
+  readonly container: string;
   /** `signal`: no hook was running at the end, so SIGTERM had been sent. Null: not known. */
   readonly heldUpBy: 'hook' | 'signal' | null;
   readonly text: string;
@@ -40,11 +41,14 @@ export function usedUpGrace(
     const container = uid.split('/')[1] ?? target.container ?? '';
     const ended = own[own.findLastIndex(({ view }) => view.status === 'ok') + 1];
     const ranMs = ((ended?.atUs ?? 0) - deleted.atUs) / 1000;
-    if (ranMs < deleted.graceMs - graceSlackMs) return [];
+    // The kubelet stops a native sidecar only after the other containers.
+    const isLast = deleted.containers.some(({ name, sidecar }) => name === container && sidecar);
+    if (isLast || ranMs < deleted.graceMs - graceSlackMs) return [];
     const subject = `${target.pod}/${container}`;
     const isOnTime = ranMs < deleted.graceMs + lateKillMs;
     return {
       subject,
+      container,
       heldUpBy: heldUpBy(events, fault, target, container, isOnTime),
       text: `during fault ${fault.id}, ${subject} ran for ${formatMs(ranMs)} after its deletion; the grace period is ${formatMs(deleted.graceMs)}`,
     };
@@ -82,7 +86,9 @@ function deletionWithGrace(events: RunIndex['events'], fault: IndexedFault, targ
     ({ pod }) => pod.uid === target.uid && pod.terminating,
   );
   const graceMs = (deleted?.pod.graceSeconds ?? 0) * 1000;
-  return deleted && graceMs > 2 * graceSlackMs ? { atUs: deleted.atUs, graceMs } : null;
+  return deleted && graceMs > 2 * graceSlackMs
+    ? { atUs: deleted.atUs, graceMs, containers: deleted.pod.containers }
+    : null;
 }
 
 /** The master's hook that has a failover command and began none, although a replica was in sync. */

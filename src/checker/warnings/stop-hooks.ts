@@ -69,9 +69,14 @@ export function signalsWithoutEffect(run: RunIndex) {
     }));
 }
 
+/** Only a held pod stays to show its exit code, so that stop explains the others of its container. */
 function usedUpGraces(run: RunIndex): readonly UsedUpGrace[] {
-  return run.faults.flatMap((fault) =>
+  const all = run.faults.flatMap((fault) =>
     fault.targets.flatMap((target) => usedUpGrace(run, fault, target) ?? []),
+  );
+  return all.filter(
+    ({ heldUpBy, container }) =>
+      heldUpBy !== null || !all.some((one) => one.container === container && one.heldUpBy),
   );
 }
 

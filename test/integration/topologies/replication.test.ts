@@ -151,11 +151,14 @@ describe.concurrent('Sentinels', () => {
   test('fail over three times in a row, and nothing is lost', () => {
     expect(redChecks(stored.report), result.stderr + result.stdout).toEqual([]);
     expect(result.exitCode, result.stderr + result.stdout).toBe(0);
-    expect(stored.report.faults.map(({ mode }) => mode)).toEqual([
-      'promoted',
-      'promoted',
-      'promoted',
+    // A busy host can make the aimed deletion miss, which is then tried again.
+    const planned = stored.report.faults.filter(({ repeats }) => repeats === undefined);
+    expect(planned.map(({ mode, hold }) => `${mode} ${hold}`)).toEqual([
+      'promoted auto',
+      'promoted none',
+      'promoted auto',
     ]);
+    expect(planned[0].return).toMatchObject({ planned: 'during-election', asMaster: false });
     const victims = stored.report.faults.map(({ target }) => target.pod);
     expect(victims[1]).not.toBe(victims[0]);
   });

@@ -168,6 +168,7 @@ describe('prestop-hook-over-grace', () => {
     ['signal', 'is killed as the grace period ends', 40_200, 'redis', [exits(137)]],
     ['signal', 'outlives a hook that failed', 40_200, 'redis', [hookFailed]],
     ['signal', 'has no hook', 40_200, 'exporter', []],
+    ['hook', 'shows no exit code', 40_200, 'redis', []],
     [null, 'stops in time', 35_000, 'exporter', [exits(0)]],
   ])('the %s is blamed for a server that %s', (blamed, _, ms, hooked, more) => {
     const raised = ['prestop-hook-over-grace', 'sigterm-without-effect'].map(
