@@ -5,12 +5,12 @@ const { ensureNodeModules, root, runOnNode24 } = require('./node24.cjs');
 
 /** Each benchmark's file in bench/. */
 const benchmarks = {
+  'aimed-return': 'aimed-return.ts',
   chart: 'chart.ts',
   check: 'check.ts',
   checker: 'checker.ts',
   clients: 'clients.ts',
   crash: 'crash.ts',
-  'aimed-return': 'aimed-return.ts',
   default: 'default-run.ts',
   fill: 'fill.ts',
   fix: 'fix.ts',

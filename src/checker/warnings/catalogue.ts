@@ -214,7 +214,7 @@ const entries = {
     detect: signalsWithoutEffect,
     fix: {
       summary:
-        "If a shell starts the server, put exec before that command, because a shell does not pass SIGTERM on. Otherwise read in the server's log why it did not shut down",
+        "If a shell starts the server, put exec before that command, because a shell does not pass SIGTERM on; otherwise read in the server's log why it did not shut down",
       at: inWorkload,
     },
   },

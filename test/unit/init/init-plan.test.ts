@@ -21,6 +21,7 @@ test('the plan leaves out the application, and the output says so', async () => 
     provider: { confine: true },
     setup: { manifests: ['k8s'], onlyRedis: true },
     faults: { crash: true },
+    assert: { blockRegressions: true },
   });
   expect(output).toContain('leaves out StatefulSet shop');
 });
