@@ -16,7 +16,7 @@ interface Start {
  * How long a data server's pod takes from its node to its first answer, ms: the lower median of this
  * run's pods. The first pods may have pulled an image, so replacements count alone once there are any.
  */
-export function podStartMs(events: readonly RunEvent[]): number {
+export function podStartMs(events: readonly RunEvent[], replacementDelayMs = 0): number {
   const starts = new Map<string, Start>();
   let isReplacement = false;
   for (const event of events) {
@@ -40,7 +40,7 @@ export function podStartMs(events: readonly RunEvent[]): number {
   const measured = [...starts.values()].filter(({ ms }) => ms !== undefined);
   const replacements = measured.filter((start) => start.isReplacement);
   const times = (replacements.length > 0 ? replacements : measured)
-    .map(({ ms = 0 }) => ms)
+    .map(({ ms = 0, isReplacement }) => ms + (isReplacement ? 0 : replacementDelayMs))
     .sort((a, b) => a - b);
   return Math.max(shortestStartMs, times[Math.floor((times.length - 1) / 2)] ?? 0);
 }

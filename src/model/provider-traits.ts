@@ -21,7 +21,9 @@ export interface ProviderTraits {
   readonly createsCluster: boolean;
   /** How long a pod may take to start, beyond what its probes allow; an image may be pulled. */
   readonly podStartMs: number;
-  /** The same for a pod that may need a node of its own, which an autoscaler has to add. */
+  /** How much longer a replacement takes to start than the first pods, which imitate no real start. */
+  readonly replacementDelayMs: number;
+  /** `podStartMs` for a pod that may need a node of its own, which an autoscaler has to add. */
   readonly podStartOnNewNodeMs: number;
   /**
    * How long a pod may be unschedulable. Our own nodes only keep their not-ready taint for some
@@ -40,6 +42,7 @@ export const providerTraits: Readonly<Record<ProviderName, ProviderTraits>> = {
     outlivesTool: false,
     createsCluster: false,
     podStartMs: 90_000,
+    replacementDelayMs: 500,
     podStartOnNewNodeMs: 90_000,
     unschedulableMs: 20_000,
   },
@@ -52,6 +55,7 @@ export const providerTraits: Readonly<Record<ProviderName, ProviderTraits>> = {
     outlivesTool: true,
     createsCluster: true,
     podStartMs: 300_000,
+    replacementDelayMs: 0,
     podStartOnNewNodeMs: 600_000,
     unschedulableMs: 20_000,
   },
@@ -64,6 +68,7 @@ export const providerTraits: Readonly<Record<ProviderName, ProviderTraits>> = {
     outlivesTool: true,
     createsCluster: false,
     podStartMs: 300_000,
+    replacementDelayMs: 0,
     podStartOnNewNodeMs: 600_000,
     unschedulableMs: 300_000,
   },

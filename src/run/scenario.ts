@@ -32,7 +32,7 @@ import { extendObservation } from './fault/recovery/extend-observation.ts';
 import { awaitLivenessProbes, beginProbeCounting } from './fault/recovery/liveness-probes.ts';
 import {
   hasFailedSoFar,
-  repeatMissedReturn,
+  repeatMissedReturns,
   repeatUndecided,
   undecidedSoFar,
 } from './fault/repeat.ts';
@@ -210,8 +210,8 @@ async function injectFaults(
     failover: inject,
     contradiction,
     hasFailed: () => hasFailedSoFar(context),
-    afterFault: (number, violation) =>
-      repeatMissedReturn(context, number, { obstacle: obstacleOf(violation), failover: inject }),
+    afterFault: (violation) =>
+      repeatMissedReturns(context, { obstacle: obstacleOf(violation), failover: inject }),
     afterPlanned: (violation) =>
       repeatUndecided(context, {
         undecided: () => undecidedSoFar(context),

@@ -5,7 +5,7 @@ import { defaultFault, type FaultRecord, type FaultTarget } from '../../model/fa
 import { isAimed, stepOfFault } from '../../model/fault-step.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { secondMasters } from './second-masters.ts';
-import { isHandoverOf, type Moments } from './timeline.ts';
+import { isHandoverOf, type Moments, momentsOf } from './timeline.ts';
 
 type MasterReturn = NonNullable<FaultRecord['return']>;
 
@@ -26,11 +26,8 @@ export function masterReturn(
     ? fault.return !== undefined || fault.before.sentinels.size > 0
     : traitsOf(fault).racesElection;
   if (!isRaced || target.role !== 'master' || !timing.promotion) return null;
-  const runId = fault.before.views.get(target.uid)?.server?.runId;
-  const back = during(ofKind(events, 'view'), fault).find(
-    ({ view }) => view.pod === target.pod && view.server && view.server.runId !== runId,
-  );
-  if (runId === undefined || !back) return null;
+  const back = firstAnswer(events, fault, target);
+  if (!back) return null;
   const planned = fault.return ?? stepOfFault(plan.faults, fault.id)?.return;
   const asMaster = back.view.server?.replication.role === 'master';
   const returned = {
@@ -43,26 +40,69 @@ export function masterReturn(
       : isRaceOpen(timing.promotion, timing.spreadMs),
   };
   if (!isAimed({ ...fault, fault: fault.name })) return returned;
-  const aim = isHandoverOf(run, fault, target)
-    ? 'handover'
-    : aimOf(run, fault, moments, { ...returned, uid: back.view.uid });
+  const aim = isHandoverOf(run, fault, target) ? 'handover' : aimOf(run, fault, moments, returned);
   return { ...returned, aim };
 }
 
+function firstAnswer(events: RunIndex['events'], fault: IndexedFault, { uid, pod }: FaultTarget) {
+  const runId = fault.before.views.get(uid)?.server?.runId;
+  return during(ofKind(events, 'view'), fault).find(
+    ({ view }) =>
+      runId !== undefined && view.pod === pod && view.server && view.server.runId !== runId,
+  );
+}
+
+/** Two starts of one pod differ by this much without any wait, µs. */
+const startJitterUs = 500_000;
+
+/** A late answer is no proof of a wait: the start may be slow, or sleep for a fixed time. */
 function aimOf(
-  { events }: RunIndex,
+  run: RunIndex,
   fault: IndexedFault,
   { promotedUs, switchedUs }: Moments,
-  { when, asMaster, uid }: MasterReturn & { readonly uid: string },
+  { when, asMaster }: MasterReturn,
 ): NonNullable<MasterReturn['aim']> {
   // An aborted election discards no write, whatever the server did meanwhile.
   if (promotedUs === null || when === 'before-election') return 'missed';
   if (when === 'during-election') return 'hit';
-  const started = during(ofKind(events, 'pod'), fault).find(
-    ({ pod }) => pod.uid === uid && pod.containers.some(({ state }) => state !== 'waiting'),
+  const late = fault.keptDownMs ? 'missed' : 'too-slow';
+  const own = startOf(run, fault);
+  if (asMaster || !own) return late;
+  const others = run.faults.flatMap((one) =>
+    one.name === defaultFault && !isAimed({ ...one, fault: one.name })
+      ? (startOf(run, one) ?? [])
+      : [],
   );
-  if (!asMaster && started && started.atUs <= (switchedUs ?? promotedUs)) return 'waited';
-  return fault.keptDownMs ? 'missed' : 'too-slow';
+  const unhinderedUs = others.filter(({ metElection }) => !metElection).map(({ tookUs }) => tookUs);
+  const usualUs = Math.max(0, ...unhinderedUs);
+  const isOnTime = Math.max(own.createdUs + usualUs, own.runningUs) <= (switchedUs ?? promotedUs);
+  if (isOnTime && own.tookUs - usualUs >= startJitterUs) return 'waited';
+  // If a pod that came even earlier answered only after the election, no release could meet it.
+  const isOutwaited = others.some(({ metElection, leadUs }) => metElection && leadUs > own.leadUs);
+  return late === 'missed' && isOutwaited ? 'waited' : late;
+}
+
+/** How the pod started that replaced a deleted master; null if its server never answered. */
+function startOf(run: RunIndex, fault: IndexedFault) {
+  const [target] = fault.targets;
+  const back = target && firstAnswer(run.events, fault, target);
+  const states = during(ofKind(run.events, 'pod'), fault).filter(
+    ({ pod }) => pod.uid === back?.view.uid,
+  );
+  if (!back || !states[0]) return null;
+  const createdUs = states[0].atUs;
+  const { promotedUs, switchedUs } = momentsOf(run, fault, [], target);
+  const endUs = switchedUs ?? promotedUs;
+  const running = states.find(({ pod }) => pod.containers.some(({ state }) => state !== 'waiting'));
+  return {
+    createdUs,
+    runningUs: running?.atUs ?? back.atUs,
+    tookUs: back.atUs - createdUs,
+    /** How long before the election's end the pod was created. */
+    leadUs: (endUs ?? 0) - createdUs,
+    /** An election ended during the start, so the server may have waited for it. */
+    metElection: endUs !== null && createdUs < endUs && endUs < back.atUs,
+  };
 }
 
 /** An election lasts until clients are sent to the new master. */

@@ -17,7 +17,7 @@ export const secondMaster: WarningEntry = {
     return run.faults.flatMap((fault) =>
       secondMasters(run, fault).map(({ pod, other, bothUs }) => ({
         fault,
-        message: `${pod} restarted as a second master for ${formatMs(bothUs / 1000)}. Any write that reaches such a server is lost, as when it returns during an election`,
+        message: `${pod} restarted as a second master for ${formatMs(bothUs / 1000)}. Any write that such a server accepts is lost, as when it returns during an election`,
         evidence: [`after fault ${fault.id}, ${other} was the master too`],
       })),
     );

@@ -27,8 +27,8 @@ interface Campaign {
   contradiction(): string | null;
   /** Whether a fault has failed a check so far. */
   hasFailed?(): Promise<boolean>;
-  /** Called after the nth fault; `obstacle` says why no further fault may follow. */
-  afterFault?(number: number, obstacle: () => Promise<string | null>): Promise<void>;
+  /** Called after each fault; `violation` says why no more may follow. */
+  afterFault?(violation: () => Promise<string | null>): Promise<void>;
   /** Called when all faults of the plan were injected; `violation` says why no more may follow. */
   afterPlanned?(violation: () => Promise<string | null>): Promise<void>;
 }
@@ -71,7 +71,7 @@ export async function campaign(
     await pause(context, number);
     try {
       await failover(number);
-      await afterFault?.(number, endingViolation);
+      await afterFault?.(endingViolation);
     } catch (error) {
       if (!(error instanceof NoFaultTarget)) throw error;
       // A group has recorded its own step.

@@ -9,6 +9,7 @@ import {
   firstOfOverlap,
   isAimed,
   isCrash,
+  numberOf,
   overlappingNumbers,
 } from '../../model/fault-step.ts';
 import { NoFaultTarget, type RunContext } from '../context.ts';
@@ -83,28 +84,35 @@ function recordRepeat({ recorder }: RepeatContext, number: number): void {
   recorder.record({ kind: 'repeat', faultId: faultId(number, attemptOf(repeats) + 1), repeats });
 }
 
-/** How often a deletion that missed the election is tried again. */
-const maxFurtherAims = 2;
+/** A deletion that misses the election is tried again twice. */
+const maxAims = 3;
 
 /**
- * Tries the nth fault again while it misses the election at which it is aimed. This comes before the
- * next fault, because a return that was too early has left the role with the first master.
+ * Tries each aimed deletion again while it has missed the election. This follows every fault: a
+ * return that was too early has left the role with the first master, and a later deletion can show
+ * that a server which seemed to wait was only slow.
  */
-export async function repeatMissedReturn(
+export async function repeatMissedReturns(
   context: JudgingContext & RepeatContext,
-  number: number,
   repeats: Omit<Repeats, 'undecided' | 'targets'>,
 ): Promise<void> {
   const { recorder, progress } = context;
-  for (let further = 1; further <= maxFurtherAims; further++) {
-    const id = attemptId(recorder.events, number);
-    const injected = ofKind(recorder.events, 'fault').find(({ faultId }) => faultId === id);
-    if (!injected || !isAimed({ ...injected, fault: injected.name })) return;
-    if (!(await askChecker(context, 'hasMissedReturn', id))) return;
-    if ((await repeats.obstacle()) !== null || (await hasFailedSoFar(context))) return;
-    progress.say(`${id} missed the election: attempt ${further + 1} of ${maxFurtherAims + 1}`);
-    recordRepeat(context, number);
-    await repeats.failover(number);
+  const aimed = ofKind(recorder.events, 'fault').filter((one) =>
+    isAimed({ ...one, fault: one.name }),
+  );
+  for (const number of new Set(aimed.flatMap(({ faultId }) => numberOf(faultId) ?? []))) {
+    const latest = () => attemptId(recorder.events, number);
+    while (
+      attemptOf(latest()) < maxAims &&
+      (await askChecker(context, 'hasMissedReturn', latest()))
+    ) {
+      if ((await repeats.obstacle()) !== null || (await hasFailedSoFar(context))) return;
+      progress.say(
+        `${latest()} missed the election: attempt ${attemptOf(latest()) + 1} of ${maxAims}`,
+      );
+      recordRepeat(context, number);
+      await repeats.failover(number);
+    }
   }
 }
 

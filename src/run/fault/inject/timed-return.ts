@@ -67,7 +67,8 @@ async function releaseForElection(
 ): Promise<number> {
   const { recorder, topology } = context;
   const { silenceMs, spreadMs = 0 } = injected.timing;
-  const holdMs = silenceMs - spreadMs + afterSuspicionMs - podStartMs(recorder.events);
+  const startMs = podStartMs(recorder.events, context.provider.traits.replacementDelayMs);
+  const holdMs = silenceMs - spreadMs + afterSuspicionMs - startMs;
   let silentUs: number | null = null;
   let stoppedUs: number | null = null;
   const timeoutMs = restartAfterMs(context, injected) ?? 0;

@@ -80,10 +80,20 @@ describe('a deletion that is aimed at the election', () => {
     at(ms, { kind: 'pod', pod: podOf(0, { uid: 'new', containers: [{ state: 'running' }] }) });
 
   /** The master is deleted at 10 s, and redis-1 is promoted at 12.3 s. */
-  function aimed(events, { moments = elected, keptDownMs = 1000, stoppedMs = 10_100 } = {}) {
+  function aimed(
+    events,
+    { moments = elected, keptDownMs = 1000, stoppedMs = 10_100, later = [] } = {},
+  ) {
     const before = worldOf(0);
     const expectation = sentinelTopology.expect(before);
-    const fault = indexedFault({ return: 'during-election', before, expectation, keptDownMs });
+    const targets = sentinelTopology.targets(before).filter(({ role }) => role === 'master');
+    const fault = indexedFault({
+      return: 'during-election',
+      targets,
+      before,
+      expectation,
+      keptDownMs,
+    });
     const all = [
       view(0, serverView(1, 0)),
       view(stoppedMs, { ...serverView(0, null), status: 'unreachable', server: null }),
@@ -91,9 +101,9 @@ describe('a deletion that is aimed at the election', () => {
       ...events,
     ].sort((a, b) => a.atUs - b.atUs);
     const timing = sentinelTiming({ silenceMs: 2000, known: true });
-    const run = { events: all, plan, timing, topology: sentinelTopology, faults: [fault] };
-    const [target] = sentinelTopology.targets(before).filter(({ role }) => role === 'master');
-    return masterReturn(run, fault, target, moments);
+    const faults = [fault, ...later.map((one) => ({ ...one, targets }))];
+    const run = { ...runIndexOf([]), events: all, timing, topology: sentinelTopology, faults };
+    return masterReturn(run, fault, targets[0], moments);
   }
 
   test.each([
@@ -118,6 +128,30 @@ describe('a deletion that is aimed at the election', () => {
     ['handover', 'had handed over', [view(14_000, anew(1))], { stoppedMs: 13_000 }],
   ])('is %s if the server %s', (aim, _, events, how) => {
     expect(aimed(events, how)).toMatchObject({ planned: 'during-election', aim });
+  });
+
+  /** A further deletion at 110 s, whose pod is created and answers at these times after it. */
+  function further(createdMs, answerMs, promotedMs) {
+    const back = { ...anew(promotedMs ? 1 : null), uid: 'next' };
+    const events = [
+      at(110_000 + createdMs, { kind: 'pod', pod: podOf(0, { uid: 'next' }) }),
+      view(110_000 + answerMs, back),
+      ...(promotedMs ? [view(110_000 + promotedMs, serverView(1, null))] : []),
+    ];
+    const before = worldOf(0);
+    const expectation = sentinelTopology.expect(before);
+    const span = { id: 'f2', beginUs: 110e6, injectedUs: 110e6, endUs: 200e6 };
+    return { events, fault: indexedFault({ ...span, before, expectation }) };
+  }
+
+  test.each([
+    ['missed', 'takes as long after a promotion', further(10_000, 12_000, 3000)],
+    ['missed', 'sleeps as long and then stays the master', further(100, 2100, null)],
+    ['waited', 'is quick after a promotion', further(10_000, 10_600, 3000)],
+    ['waited', 'outwaits the election from its earliest start', further(100, 4000, 3000)],
+  ])('is %s if a later start %s', (aim, _, later) => {
+    const events = [started(12_000), view(14_000, anew(1)), ...later.events];
+    expect(aimed(events, { later: [later.fault] }).aim).toBe(aim);
   });
 
   test('leaves the race open only after a second master', () => {

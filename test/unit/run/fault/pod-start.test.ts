@@ -19,7 +19,8 @@ test('is the median from the node to the running pod, which one slow pull does n
 });
 
 test('includes the time in which a running pod was seen not to answer', () => {
-  expect(podStartMs([pod(1000, 0), silence(1500, 0), answer(4000, 0)])).toBe(3000);
+  const events = [pod(1000, 0), silence(1500, 0), answer(4000, 0)];
+  expect([podStartMs(events), podStartMs(events, 500)]).toEqual([3000, 3500]);
 });
 
 test('is that of a replaced pod once there is one', () => {

@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describeError } from '../../../../model/errors.ts';
+import { providerTraits } from '../../../../model/provider-traits.ts';
 import type { ContainerRunner } from '../container/container-runner.ts';
 import { podStopped } from '../controllers/deletion.ts';
 import { forgetAddress, type Sandbox } from '../image/sandbox.ts';
@@ -19,7 +20,7 @@ import { refreshVolumes } from './volumes.ts';
  * A sandbox takes 50 ms here, so without this delay a new server would win races that it loses on a
  * cluster, such as the one with the old server's last snapshot.
  */
-const realStartMs = 500;
+const realStartMs = providerTraits.embedded.replacementDelayMs;
 
 /** The kubelets of all nodes, with one worker for each pod. */
 export class Kubelet {
