@@ -32,7 +32,7 @@ import { extendObservation } from './fault/recovery/extend-observation.ts';
 import { awaitLivenessProbes, beginProbeCounting } from './fault/recovery/liveness-probes.ts';
 import {
   hasFailedSoFar,
-  repeatMissedReturns,
+  repeatMissedReturn,
   repeatUndecided,
   undecidedSoFar,
 } from './fault/repeat.ts';
@@ -211,7 +211,7 @@ async function injectFaults(
     contradiction,
     hasFailed: () => hasFailedSoFar(context),
     afterFault: (violation) =>
-      repeatMissedReturns(context, { obstacle: obstacleOf(violation), failover: inject }),
+      repeatMissedReturn(context, { obstacle: obstacleOf(violation), failover: inject }),
     afterPlanned: (violation) =>
       repeatUndecided(context, {
         undecided: () => undecidedSoFar(context),

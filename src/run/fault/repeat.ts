@@ -88,31 +88,26 @@ function recordRepeat({ recorder }: RepeatContext, number: number): void {
 const maxAims = 3;
 
 /**
- * Tries each aimed deletion again while it has missed the election. This follows every fault: a
+ * Tries the latest aimed deletion again while it has missed the election. This follows every fault: a
  * return that was too early has left the role with the first master, and a later deletion can show
  * that a server which seemed to wait was only slow.
  */
-export async function repeatMissedReturns(
+export async function repeatMissedReturn(
   context: JudgingContext & RepeatContext,
   repeats: Omit<Repeats, 'undecided' | 'targets'>,
 ): Promise<void> {
   const { recorder, progress } = context;
-  const aimed = ofKind(recorder.events, 'fault').filter((one) =>
+  const aimed = ofKind(recorder.events, 'fault').findLast((one) =>
     isAimed({ ...one, fault: one.name }),
   );
-  for (const number of new Set(aimed.flatMap(({ faultId }) => numberOf(faultId) ?? []))) {
-    const latest = () => attemptId(recorder.events, number);
-    while (
-      attemptOf(latest()) < maxAims &&
-      (await askChecker(context, 'hasMissedReturn', latest()))
-    ) {
-      if ((await repeats.obstacle()) !== null || (await hasFailedSoFar(context))) return;
-      progress.say(
-        `${latest()} missed the election: attempt ${attemptOf(latest()) + 1} of ${maxAims}`,
-      );
-      recordRepeat(context, number);
-      await repeats.failover(number);
-    }
+  const number = aimed ? numberOf(aimed.faultId) : null;
+  while (number !== null) {
+    const id = attemptId(recorder.events, number);
+    if (attemptOf(id) >= maxAims || !(await askChecker(context, 'hasMissedReturn', id))) return;
+    if ((await repeats.obstacle()) !== null || (await hasFailedSoFar(context))) return;
+    progress.say(`${id} missed the election: attempt ${attemptOf(id) + 1} of ${maxAims}`);
+    recordRepeat(context, number);
+    await repeats.failover(number);
   }
 }
 

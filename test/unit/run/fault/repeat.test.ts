@@ -6,6 +6,7 @@ import { NoFaultTarget } from '../../../../src/run/context.ts';
 import {
   type RepeatContext,
   type Repeats,
+  repeatMissedReturn,
   repeatUndecided,
 } from '../../../../src/run/fault/repeat.ts';
 import { plan, victim } from '../../checker/script-plan.ts';
@@ -92,4 +93,34 @@ test('a crash is repeated only on a container that was not killed before', async
     notes: [expect.stringContaining('back-off')],
   });
   expect((await after('other')).injected).toEqual(['f1.2', 'f2.2']);
+});
+
+test.each([
+  [['f1.2', 'f1.3'], 'always misses', { missed: ['f1', 'f1.2', 'f1.3'] }],
+  [['f1.2'], 'misses once', { missed: ['f1'] }],
+  [[], 'hits', { missed: [] }],
+  [[], 'has failed a check', { missed: ['f1'], hasFailed: true }],
+  [[], 'leaves the set-up unhealthy', { missed: ['f1'], obstacle: 'unhealthy' }],
+])('%j follow an aimed deletion that %s', async (expected, _, how) => {
+  const { missed, hasFailed = false, obstacle = null } = how;
+  const events = [
+    { kind: 'fault', faultId: 'f1', name: 'master-delete', return: 'during-election' },
+    { kind: 'fault', faultId: 'f2', name: 'master-delete' },
+  ];
+  const ask = async ({ name, args }) =>
+    name === 'hasMissedReturn' ? missed.includes(args[0]) : hasFailed;
+  const context = {
+    plan,
+    setup: { topology: 'sentinel' },
+    recorder: { events, record: (body) => events.push(body), nowUs: () => 0 },
+    history: { size: 0, soFar: () => ({}) },
+    state: { judge: { ask } },
+    progress: { say() {} },
+  };
+  const injected = [];
+  await repeatMissedReturn(context, {
+    obstacle: async () => obstacle,
+    failover: async (number) => void injected.push(attemptId(events, number)),
+  });
+  expect(injected).toEqual(expected);
 });
