@@ -70,6 +70,14 @@ fixes:
       replicaCount: 3
       sentinel: {enabled: true}
       tls: {enabled: true, existingSecret: valkey-tls}
+      extraObjects:
+        - apiVersion: cert-manager.io/v1
+          kind: Certificate
+          metadata: {name: valkey-tls}
+          spec:
+            secretName: valkey-tls
+            dnsNames: [valkey, localhost, "*.valkey-headless.default.svc.cluster.local"]
+            issuerRef: {name: own}
     crash: false
     defect: With TLS, replicas and Sentinels dial the plain port.
     signs: [topology-formed]

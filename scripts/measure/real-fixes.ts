@@ -71,14 +71,14 @@ function prepare(clones: string, one: Commit, dir: string, cli: string): void {
   cpSync(join(base, '.github'), join(change, '.github'), { recursive: true });
 }
 
-/** A check that blocks exits with 1, so only its output counts. */
+/** A check that blocks exits with 1. One that refuses its input leaves only its log. */
 function check(dir: string, cli: string, flags: readonly string[]): Promise<void> {
   const words = [cli, 'run', planPath, '--base', '../base', '--json', '--jobs', '1', ...flags];
   const options = { cwd: join(dir, 'change'), timeout: checkDeadlineMs, maxBuffer: 1e9 };
   return new Promise((done) => {
-    execFile(process.execPath, words, options, (_, stdout, stderr) => {
+    execFile(process.execPath, words, options, (error, stdout, stderr) => {
       writeFileSync(join(dir, 'log.txt'), stderr);
-      if (stdout) writeFileSync(join(dir, 'result.json'), stdout);
+      if (stdout && error?.code !== 64) writeFileSync(join(dir, 'result.json'), stdout);
       done();
     });
   });

@@ -1,10 +1,10 @@
 /** What one side's run shows of its failover. Pure. */
 import { outageMs } from '../../checker/availability/failover-trials.ts';
-import { usedUpGrace } from '../../checker/availability/graceful-stop.ts';
+import { podUsedUpGrace, usedUpGrace } from '../../checker/availability/graceful-stop.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../../checker/run-index.ts';
 import { recoveryOf } from '../../checker/structure/convergence.ts';
 import { hidesState } from '../../checker/structure/judgement.ts';
-import { defaultFault, upgradeFault } from '../../model/fault.ts';
+import { defaultFault, type FaultTarget, upgradeFault } from '../../model/fault.ts';
 import { firstAttemptOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { failoverRuleIds, type SettingFinding } from '../../model/setting-rules.ts';
@@ -26,6 +26,8 @@ export interface FailoverFacts {
   readonly timers: { readonly timeoutMs: number; readonly predictedMs: number } | null;
   /** Null if no server reported its settings. */
   readonly brokenRules: readonly SettingFinding[] | null;
+  /** Whether a master writes its data to a claim. */
+  readonly keepsData: boolean;
   /** By the id of each planned fault: what stayed wrong to its end, by kind. */
   readonly symptoms: ReadonlyMap<string, ReadonlyMap<string, string>>;
   readonly hasMissedReturn: boolean;
@@ -46,12 +48,12 @@ export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts 
     ({ fault, record }): Stop => ({
       isHandover:
         record.name === defaultFault && run.timing.promotion ? record.handover === true : null,
-      overGrace: usedUpGrace(run, fault, record.target)?.map(({ subject }) => subject) ?? null,
+      overGrace: overGrace(run, fault, record.target),
     }),
   );
   const timed = deletions.findLast(({ fault }) => fault.held) ?? deletions.at(-1);
   const { promotion, silenceMs } = run.timing;
-  const hasReported = ofKind(run.events, 'server-profile').length > 0;
+  const profiles = ofKind(run.events, 'server-profile');
   const broken = ofKind(run.events, 'setting-finding').map(({ finding }) => finding);
   const aims = faults.flatMap((record) => record.return?.aim ?? []);
   return {
@@ -59,10 +61,29 @@ export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts 
     outageMs: timed ? outageMs(run, timed.fault) : null,
     timers:
       promotion && run.timingKnown ? { timeoutMs: silenceMs, predictedMs: promotion.highMs } : null,
-    brokenRules: hasReported ? broken.filter(({ id }) => failoverRuleIds.includes(id)) : null,
+    keepsData: profiles.some(
+      ({ faultId, master, container, settings }) =>
+        faultId === profiles[0]?.faultId &&
+        master &&
+        container?.dataClaim &&
+        (settings.appendonly === 'yes' || settings.save),
+    ),
+    brokenRules:
+      profiles.length > 0 ? broken.filter(({ id }) => failoverRuleIds.includes(id)) : null,
     symptoms: new Map(run.faults.map((one) => [firstAttemptOf(one.id), lastingSymptoms(run, one)])),
     hasMissedReturn: aims.includes('missed'),
   };
+}
+
+/** Where no replica takes over, writes also wait for a sidecar that keeps the old pod from going. */
+function overGrace(run: RunIndex, fault: IndexedFault, target: FaultTarget): Stop['overGrace'] {
+  const servers = usedUpGrace(run, fault, target)?.map(({ subject }) => subject) ?? null;
+  const isAwaited =
+    run.timing.promotion === null &&
+    fault.before.pods.get(target.uid)?.pod.owner?.kind === 'StatefulSet';
+  return servers?.length === 0 && isAwaited && podUsedUpGrace(run, fault, target)
+    ? [`pod ${target.pod}`]
+    : servers;
 }
 
 /** What the servers said was wrong throughout the last stability window of a fault. */

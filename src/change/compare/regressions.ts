@@ -71,7 +71,7 @@ function worseStops(
     ),
     ...compare(
       'grace-used-up',
-      `a server (${slow}) uses up its grace period`,
+      `${slow} uses up its grace period`,
       ({ overGrace }) => overGrace && overGrace.length > 0,
     ),
   ];
@@ -124,10 +124,11 @@ function longerOutage(
 function newlyBrokenRules(base: FailoverSide, head: FailoverSide): readonly Regression[] {
   const old = base.facts.brokenRules?.map(({ id }) => id);
   if (!old) return [];
-  // Data that no file keeps is not on a volume either.
-  if (old.includes('persistence-off')) old.push('data-not-persistent');
-  if (old.includes('data-not-persistent')) old.push('persistence-off');
-  const allowed = head.assert.loss === 'any' ? lossRuleIds : [];
+  const allowed = [
+    ...(head.assert.loss === 'any' ? lossRuleIds : []),
+    // A base that keeps no data has none to lose, whichever rule the change breaks.
+    ...(base.facts.keepsData ? [] : ['persistence-off', 'data-not-persistent']),
+  ];
   const added = head.facts.brokenRules?.filter(({ id }) => ![...old, ...allowed].includes(id));
   return [...new Map(added?.map((one) => [one.id, one])).values()].map(({ id, message, fix }) => ({
     kind: 'rule-broken',

@@ -55,6 +55,23 @@ export function usedUpGrace(
   });
 }
 
+/** Whether any container of the target's pod ran to the end of the grace period. */
+export function podUsedUpGrace(
+  { events }: Pick<RunIndex, 'events'>,
+  fault: IndexedFault,
+  target: FaultTarget,
+): boolean {
+  const { uid } = target;
+  const deleted = deletionWithGrace(events, fault, target);
+  const stopped = during(events, fault).find((event) =>
+    event.kind === 'pod'
+      ? event.pod.uid === uid && event.pod.containers.every(({ state }) => state === 'terminated')
+      : event.kind === 'pod-gone' && event.uid === uid,
+  );
+  if (!deleted || !stopped) return false;
+  return (stopped.atUs - deleted.atUs) / 1000 >= deleted.graceMs - graceSlackMs;
+}
+
 /** The kubelet sends SIGTERM once the hook has ended or the grace period is over. */
 function heldUpBy(
   events: RunIndex['events'],

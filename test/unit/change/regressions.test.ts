@@ -26,6 +26,7 @@ function side({ parts = hook('true'), assert = {}, ...facts } = {}) {
       outageMs: 1000,
       ...timers(5000),
       brokenRules: [],
+      keepsData: true,
       symptoms: new Map(),
       hasMissedReturn: false,
       ...facts,
@@ -90,7 +91,8 @@ test('a rule counts if only the change breaks it, and the plan wants the data ke
   expect(found({}, both)).toEqual(['masterauth-missing', 'no-write-fence']);
   expect(found(broken('no-write-fence'), both)).toEqual(['masterauth-missing']);
   expect(found({}, { ...both, assert: { loss: 'any' } })).toEqual(['masterauth-missing']);
-  expect(found(broken('persistence-off'), broken('data-not-persistent'))).toEqual([]);
+  expect(found({}, broken('data-not-persistent'))).toEqual(['data-not-persistent']);
+  expect(found({ keepsData: false }, broken('data-not-persistent'))).toEqual([]);
   expect(found({ brokenRules: null }, both)).toEqual([]);
 });
 
@@ -115,6 +117,36 @@ test('the facts of a recorded run have its stops, its timers and what lasted', (
   expect(healthy.stops).toEqual([{ isHandover: false, overGrace: [] }]);
   expect(healthy.timers.predictedMs).toBe(healthy.timers.timeoutMs + 2000);
   expect(healthy.outageMs).toBeGreaterThan(0);
+  expect([healthy.keepsData, factsOf('control-power-loss').keepsData]).toEqual([false, true]);
   expect(kindsOf(healthy)).toEqual([]);
   expect(kindsOf(factsOf('sentinel-ghosts'))).not.toEqual([]);
 });
+
+test.each([
+  ['control-single', 0, []],
+  ['control-single', 30, [expect.stringMatching(/^pod /)]],
+  ['control-sentinels', 30, []],
+])(
+  'in %s, a pod that stops %d s later than its server is over its grace period: %j',
+  (name, s, over) => {
+    const stored = knownBadRun(name);
+    const [{ target }] = stored.report.faults;
+    const deleted = stored.events.find(({ pod }) => pod?.uid === target.uid && pod.terminating);
+    const stopped = stored.events.find(
+      ({ pod }) =>
+        pod?.uid === target.uid && pod.containers.every(({ state }) => state === 'terminated'),
+    );
+    const run = indexEvidence(evidenceOf(stored));
+    const events = run.events.map((one) => {
+      if (one.atUs === stopped.atUs && one.kind === 'pod')
+        return { ...one, atUs: one.atUs + s * 1e6 };
+      return one.atUs === deleted.atUs && one.kind === 'pod'
+        ? { ...one, pod: { ...one.pod, graceSeconds: 30 } }
+        : one;
+    });
+    const faults = run.faults.map((one) => ({ ...one, endUs: Infinity }));
+    expect(failoverFacts({ ...run, events, faults }, stored.report).stops[0].overGrace).toEqual(
+      over,
+    );
+  },
+);
