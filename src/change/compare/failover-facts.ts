@@ -1,7 +1,7 @@
 /** What one side's run shows of its failover. Pure. */
 import { outageMs } from '../../checker/availability/failover-trials.ts';
 import { podUsedUpGrace, usedUpGrace } from '../../checker/availability/graceful-stop.ts';
-import { type IndexedFault, ofKind, type RunIndex } from '../../checker/run-index.ts';
+import { during, type IndexedFault, ofKind, type RunIndex } from '../../checker/run-index.ts';
 import { recoveryOf } from '../../checker/structure/convergence.ts';
 import { hidesState } from '../../checker/structure/judgement.ts';
 import { defaultFault, type FaultTarget, upgradeFault } from '../../model/fault.ts';
@@ -77,6 +77,11 @@ export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts 
 
 /** Where no replica takes over, writes also wait for a sidecar that keeps the old pod from going. */
 function overGrace(run: RunIndex, fault: IndexedFault, target: FaultTarget): Stop['overGrace'] {
+  const isSeenStopping = during(ofKind(run.events, 'pod'), fault).some(
+    ({ pod }) => pod.uid === target.uid && pod.terminating,
+  );
+  // A pod may be gone within one poll.
+  if (!isSeenStopping) return [];
   const servers = usedUpGrace(run, fault, target)?.map(({ subject }) => subject) ?? null;
   const isAwaited =
     run.timing.promotion === null &&

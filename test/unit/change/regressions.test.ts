@@ -150,3 +150,10 @@ test.each([
     );
   },
 );
+
+test('a pod that is gone within one poll has stopped in time', () => {
+  const stored = knownBadRun('control-single');
+  const events = stored.events.filter(({ pod }) => !pod?.terminating);
+  const run = indexEvidence(evidenceOf({ ...stored, events }));
+  expect(failoverFacts(run, stored.report).stops[0].overGrace).toEqual([]);
+});
