@@ -1,7 +1,7 @@
 # Commits of public charts for `npm run measure -- fixes`. The fixes are their maintainers' work.
 # `defect` is our reading of their words, and `signs` are the blocks that would be for that defect:
 # a regression's kind or rule, a failed check or a cause. Both are model-labelled, and were written
-# before any run, except for the two marked signs. `crash: false` is for a base that fails the crash.
+# before any run, except for the signs with a comment. `crash: false` is for a base that fails the crash.
 charts:
   bitnami-redis: {clone: bitnami, path: bitnami/redis}
   cloudpirates-redis: {clone: cloudpirates, path: charts/redis}
@@ -81,7 +81,8 @@ fixes:
             issuerRef: {name: own}
     crash: false
     defect: With TLS, replicas and Sentinels dial the plain port.
-    signs: [topology-formed]
+    # The fix does not form either, so topology-formed alone is no sign.
+    signs: [sentinel-cannot-reach-master, replica-cannot-sync]
   - commit: "32119084"
     chart: cloudpirates-redis
     values: *sentinel

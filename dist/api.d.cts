@@ -730,6 +730,31 @@ export type ChangeResult = {
     readonly expectedRed?: boolean | undefined;
     readonly asPlanned?: boolean | undefined;
   };
+  /** Left out unless the runs of both sides had a fault. */
+  readonly failover?: undefined | {
+    /** The write outage of one deletion of the master on each side; null without a deletion. */
+    readonly baseOutageMs: null | number;
+    readonly outageMs: null | number;
+    /** The findings of `failover-regressed`. */
+    readonly regressions: ReadonlyArray<{
+      readonly kind: "further-symptom" | "grace-used-up" | "handover-gone" | "outage-longer" | "rule-broken";
+      /** With `rule-broken`: the lint rule. */
+      readonly rule?: string | undefined;
+      readonly message: string;
+      /** Whether noise cannot explain it. */
+      readonly isSure: boolean;
+      /** The changed line that most likely causes it. */
+      readonly place?: undefined | {
+        readonly object: string;
+        readonly file?: string | undefined;
+        readonly line?: number | undefined;
+        readonly template?: string | undefined;
+        readonly value?: string | undefined;
+      };
+      readonly blocks: boolean;
+      readonly isWaived: boolean;
+    }>;
+  };
   /** The ids of the runs' warnings that the base has too. */
   readonly warningsOfBase: ReadonlyArray<string>;
   readonly notes: ReadonlyArray<{
@@ -1423,9 +1448,11 @@ export type Report = {
     readonly mode: "drifted" | "promoted" | "restarted" | "unrecovered" | "wiped";
     readonly joint?: boolean | undefined;
     readonly handover?: boolean | undefined;
+    readonly missedHandover?: boolean | undefined;
     readonly return?: undefined | {
       readonly when: "after-election" | "before-election" | "during-election";
       readonly planned?: "after-election" | "before-election" | "during-election" | undefined;
+      readonly aim?: "handover" | "hit" | "missed" | "too-slow" | "waited" | undefined;
       readonly afterMs: number;
       readonly asMaster: boolean;
       readonly isRaceOpen: boolean;
@@ -1992,6 +2019,8 @@ export type Report = {
       readonly projectToBytes?: number | undefined;
       readonly loss: "any" | "strict" | "window";
       readonly restoreLossMs?: number | undefined;
+      readonly blockRegressions?: boolean | undefined;
+      readonly acceptRegression?: string | undefined;
       readonly mustFail?: ReadonlyArray<CheckId> | undefined;
     };
     readonly seed: number;
