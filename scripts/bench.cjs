@@ -5,13 +5,13 @@ const { ensureNodeModules, root, runOnNode24 } = require('./node24.cjs');
 
 /** Each benchmark's file in bench/. */
 const benchmarks = {
-  'aimed-return': 'aimed-return.ts',
   chart: 'chart.ts',
   check: 'check.ts',
   checker: 'checker.ts',
   clients: 'clients.ts',
   crash: 'crash.ts',
   default: 'default-run.ts',
+  election: 'election.ts',
   fill: 'fill.ts',
   fix: 'fix.ts',
   init: 'init.ts',

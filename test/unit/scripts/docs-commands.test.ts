@@ -58,6 +58,10 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     "'causes', '--seed'",
   ],
   'npm run measure -- charts': ['test/unit/scripts/measure-charts.test.ts', 'measureCharts('],
+  'npm run measure -- fixes --clones DIR --jobs 3 -- --provider embedded --rate 60': [
+    'test/unit/scripts/measure-fixes.test.ts',
+    'measureRealFixes(',
+  ],
   'npm run measure -- clients': ['test/unit/scripts/measure.test.ts', 'clientRuns('],
   'npm run measure -- mutations': ['test/unit/scripts/mutations.test.ts', 'measureMutations('],
   'npm run measure -- restarts': ['test/integration/faults/crash-race.test.ts', 'restartTimesMs('],

@@ -1,5 +1,8 @@
-import { expect, test } from 'vitest';
-import { outcomeOf, pinned } from '../../../scripts/measure/real-fixes.ts';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test, vi } from 'vitest';
+import { measureRealFixes, outcomeOf, pinned } from '../../../scripts/measure/real-fixes.ts';
+import { openWorkspace } from '../../support/run-tool.ts';
 
 test('each pinned commit names a chart, and each fix its signs', () => {
   for (const { commit, chart } of [...pinned.fixes, ...pinned.harmless])
@@ -21,4 +24,21 @@ test.each([
   ['missed', { blocks: false }],
 ])('a revert is %s only by the signs of its own defect (%#)', (outcome, result) => {
   expect(outcomeOf({ signs: ['topology-formed'] }, result)).toBe(outcome);
+});
+
+test('the table has the kept results, and a run needs the clones', async () => {
+  using workspace = openWorkspace('unused');
+  const [{ commit }] = pinned.fixes;
+  mkdirSync(join(workspace.dir, commit));
+  const result = failing('fresh-install', 'topology-formed');
+  writeFileSync(join(workspace.dir, commit, 'result.json'), JSON.stringify(result));
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  vi.spyOn(console, 'error').mockImplementation(() => {});
+  expect(await measureRealFixes(['--keep', workspace.dir])).toBe(64);
+  expect(await measureRealFixes(['--again', '--keep', workspace.dir])).toBe(0);
+  const [, first, second] = log.mock.calls.flat();
+  expect([first, second]).toEqual([
+    expect.stringContaining('| caught | topology-formed |'),
+    expect.stringContaining('| not run |'),
+  ]);
 });

@@ -1,5 +1,5 @@
 /**
- * `npm run bench -- aimed-return`: the wall time of a default Sentinel run on embedded, relative to
+ * `npm run bench -- election`: the wall time of a default Sentinel run on embedded, relative to
  * 1.7.0, which aimed at no election. Needs an otherwise idle machine; exits with 1 above the limit.
  */
 import { ownCli, timedRun } from './beside-release.ts';
