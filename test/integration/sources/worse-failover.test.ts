@@ -7,7 +7,7 @@ import { root } from '../../support/tool-program.ts';
 import { commitAsMain } from '../../support/tutorial.ts';
 
 const hardened = readFileSync(join(root, 'manifests/sentinel-hardened.yaml'), 'utf8');
-const plan = `setup: {manifests: redis.yaml}
+const plan = `setup: {manifests: redis.yaml, onlyRedis: true}
 provider: {name: embedded}
 workload: {rate: 60, clients: [none]}
 faults: {failovers: 1}
