@@ -29,7 +29,12 @@ import { failoverTrials } from './availability/failover-trials.ts';
 import type { FaultAccount } from './availability/fault-account.ts';
 import { survivingGaps } from './availability/outage/surviving-gaps.ts';
 import { compareStopModes } from './availability/stop-modes.ts';
-import { evidenceOfCause, withCause, withSharedCause } from './causes/catalogue.ts';
+import {
+  evidenceOfCause,
+  expectedAndSeen,
+  withCause,
+  withSharedCause,
+} from './causes/catalogue.ts';
 import { confinementOf, withRefusedConnection } from './causes/confinement.ts';
 import { causeContext } from './causes/context.ts';
 import { jointOutages } from './causes/joint-outages.ts';
@@ -289,11 +294,13 @@ function explained(
       (context.loss
         ? lossLines(context.loss)
         : lastActionLines(run, finding, context.fault ? account : undefined));
+    const caused = withCause({ ...finding, ...(seen && { seen }) }, context);
+    // A failure that a host stall leaves open has lost its symptoms.
+    const withSymptoms = finding.verdict === 'fail' ? finding : (observed[index] ?? finding);
     return withDiagnostics(
-      withCause({ ...finding, ...(seen && { seen }) }, context),
-      diagnosisFor(run, finding, context),
-      // A failure that a host stall leaves open has lost its symptoms.
-      evidenceOfCause(finding.verdict === 'fail' ? finding : (observed[index] ?? finding), context),
+      caused,
+      { ...diagnosisFor(run, finding, context), repeats: context.repeats ?? [] },
+      [...evidenceOfCause(withSymptoms, context), ...expectedAndSeen(caused)],
     );
   });
   return all.map((finding) => withSharedCause(finding, all));

@@ -1,15 +1,15 @@
 /** Chooses the few lines of a log that say why a container ended or a sync failed. */
+import type { RepeatedLine } from '../model/event/diagnostics.ts';
+import { parseLogLine } from '../redis/log-line.ts';
 
 const maxLineChars = 400;
 const maxTailLines = 5;
 const maxEarlierLines = 3;
 const maxSyncLines = 4;
 
-/** `1:M 27 Dec 2026 00:54:35.367 # text`, where `#` is the level of warnings and errors. */
-const redisLine = /^\d+:[A-Z] \d+ \w{3} (?:\d{4} )?[\d:.]+ ([-.*#]) (.*)$/;
 /** What Redis logs as a warning at every start, before 7.2 or on any untuned host. */
 const startUpText =
-  /^(?:oO0Oo|(?:Redis|Valkey) version=|Configuration loaded|Server initialized|Sentinel ID is|\+monitor |Warning: no config file|WARNING:? (?:Memory overcommit|overcommit_memory|The TCP backlog|you have Transparent|Your system is configured|supervised))/;
+  /^(?:oO0Oo|(?:Redis|Valkey) version=|Configuration loaded|Server initialized|Sentinel ID is|\+monitor |Warning: no config file|WARNING:? (?:Memory overcommit|overcommit_memory|The TCP backlog|you have Transparent|Your system is configured|supervised|\w+ does not require authentication))/;
 const errorText =
   /error|exception|fatal|panic|\balert\b|\bemerg\b|fail|unable|can't|cannot|could not|couldn't|denied|refused|invalid|no such|not found|timeout|timed out/i;
 /** These blocks begin with the reason, which a long report or a script's output may follow. */
@@ -49,9 +49,9 @@ export function unresolvedDirectives(log: string): readonly string[] {
 
 const syncText =
   /sync|replica|slave|master|primary|rdb|bgsave|background|fork|handshake|accepting/i;
-/** Failures that have none of the usual words (replication.c, networking.c). */
+/** Failures without the usual words (replication.c, networking.c). Every full sync closes its rdbchannel. */
 const syncFailureText =
-  /output buffer limits|timedout|unexpected reply|does not understand|aborted|terminated by signal|bad protocol|wrong signature|connection with (?:replica|slave) .* lost|-(?:NOAUTH|WRONGPASS|NOPERM|DENIED)/i;
+  /output buffer limits|timedout|unexpected reply|does not understand|aborted|terminated by signal|bad protocol|wrong signature|connection with (?:replica|slave) (?!\(rdbchannel).* lost|-(?:NOAUTH|WRONGPASS|NOPERM|DENIED)/i;
 /** An election or a failure report is no part of a sync. */
 const electionText = /failover|election|FAIL (?:message|state)|as failing/i;
 
@@ -69,14 +69,23 @@ export function syncLines(log: string): readonly string[] {
 const maxRepeatedErrors = 3;
 
 /** The error lines that recur apart from their numbers, the most frequent first, each as it came last. */
-export function repeatedErrors(log: string): readonly { text: string; count: number }[] {
-  return [...Map.groupBy(linesOf(log).filter(isError), gistOf).values()]
+export function repeatedErrors(log: string): readonly RepeatedLine[] {
+  const lines = linesOf(log);
+  const errors = lines.flatMap((line, at) => (isError(line) ? { line, at } : []));
+  return [...Map.groupBy(errors, ({ line }) => gistOf(line)).values()]
     .filter((same) => same.length > 1)
     .sort((a, b) => b.length - a.length)
     .slice(0, maxRepeatedErrors)
-    .flatMap((same) =>
-      shortened(same.slice(-1).map(withoutPrefix)).map((text) => ({ text, count: same.length })),
-    );
+    .flatMap((same) => {
+      const [firstAt = 0, lastAt = 0] = [same[0]?.at, same.at(-1)?.at];
+      const usualGap = (lastAt - firstAt) / (same.length - 1);
+      const isOngoing = same.length > 2 && lines.length - 1 - lastAt <= 2 * usualGap;
+      return shortened([withoutPrefix(lines[lastAt] ?? '')]).map((text) => ({
+        text,
+        count: same.length,
+        ...(isOngoing && { isOngoing }),
+      }));
+    });
 }
 
 function isError(line: string): boolean {
@@ -89,12 +98,12 @@ function isError(line: string): boolean {
 
 /** Whether Redis wrote the line while it was a replica. */
 export function isOfReplica(line: string): boolean {
-  return /^\d+:S /.test(line);
+  return parseLogLine(line)?.role === 'replica';
 }
 
 /** A line of Redis without its process id, time and level; any other line as it is. */
 export function withoutPrefix(line: string): string {
-  return redisLine.exec(line)?.[2] ?? line;
+  return parseLogLine(line)?.text ?? line;
 }
 
 /** What stays the same when a message is repeated, by one container or by its siblings. */
@@ -103,8 +112,8 @@ export function gistOf(line: string): string {
 }
 
 function isRoutine(line: string): boolean {
-  const [, level, text = ''] = redisLine.exec(line) ?? [];
-  return level !== undefined && (level !== '#' || startUpText.test(text));
+  const parsed = parseLogLine(line);
+  return parsed !== null && (!parsed.isWarning || startUpText.test(parsed.text));
 }
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with the escape character
@@ -134,7 +143,9 @@ function distinct(lines: readonly string[]): readonly string[] {
 }
 
 function shortened(lines: readonly string[]): readonly string[] {
-  return lines.map((line) =>
-    line.length > maxLineChars ? `${line.slice(0, maxLineChars).toWellFormed()}…` : line,
-  );
+  return lines
+    .map((line) => (line.length > maxLineChars ? withoutPrefix(line) : line))
+    .map((line) =>
+      line.length > maxLineChars ? `${line.slice(0, maxLineChars).toWellFormed()}…` : line,
+    );
 }

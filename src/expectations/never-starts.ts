@@ -3,6 +3,7 @@ import type { RefusedStartEvent } from '../model/event/lifecycle.ts';
 import type { RunEvent } from '../model/event.ts';
 import { isOperatorOwned, type PodState } from '../model/kube/pod.ts';
 import { unresolvedDirectives, withoutColours, withoutPrefix } from './log-lines.ts';
+import { dataRefusals, refusalsIn } from './start-refusals.ts';
 
 /** Why one instance of a container refused to start. */
 export interface FatalRefusal {
@@ -11,9 +12,6 @@ export interface FatalRefusal {
   /** The decisive lines without process id and time; equal for identical exits. */
   readonly text: string;
 }
-
-/** What embedded logs, before the host's name, where a Sentinel older than 6.2 would exit. */
-export const unresolvedHostText = 'A Sentinel before 6.2 exits here, because it cannot resolve';
 
 const serving = /Ready to accept connections|ready to accept connections on port|Sentinel ID is/;
 /** A lookup that failed, in Redis or in the start script. The name may resolve next time. */
@@ -25,9 +23,6 @@ const unresolved =
  */
 const takesAddress =
   /^(?:replicaof|slaveof|bind|[\w-]+-announce-\w+|sentinel (?:monitor|announce-\w+|known-\w+))$/;
-/** rdb.c, aof.c, cluster.c and server.c. "Short read or OOM" alone may be a lack of memory. */
-const unreadableData =
-  /Can't handle RDB format version|Wrong signature trying to load DB|Wrong RDB checksum|Unexpected EOF reading RDB file|Bad file format reading the append only file|Unexpected end of file reading the append only file|Invalid AOF manifest file format|corrupted cluster config file|(?:Fatal error loading the DB|Can't open the append-only file|can't open the append log file).*Permission denied/;
 
 /** The refusal in the log of an instance that has exited; null when another start may succeed. */
 export function fatalRefusal(log: string): FatalRefusal | null {
@@ -40,9 +35,10 @@ export function fatalRefusal(log: string): FatalRefusal | null {
   const unknown = unresolvedDirectives(lines.join('\n'));
   const name = /^[\w.-]+/.exec(unknown[0] ?? '')?.[0].toLowerCase();
   if (name) return { reason: `refuses the directive ${name}`, text: unknown.join('\n') };
-  const module = lines.find((line) => /^Can't load module from .*: server aborting/.test(line));
-  if (module) return { reason: 'cannot load a module', text: module };
-  const unreadable = lines.filter((line) => unreadableData.test(line));
+  const refusals = refusalsIn(lines);
+  const module = refusals.find(({ id }) => id === 'missing-module');
+  if (module) return { reason: 'cannot load a module', text: module.line };
+  const unreadable = refusals.flatMap(({ id, line }) => (dataRefusals.includes(id) ? line : []));
   if (unreadable.length === 0) return null;
   return { reason: 'cannot read its data files', text: unreadable.join('\n') };
 }

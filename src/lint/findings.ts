@@ -146,7 +146,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
     }
   }
   const ofClients = clientProblems(clientRules, release, previous.length > 0 ? oldRelease : null);
-  for (const { rule, workload, origin, ...problem } of ofClients) {
+  for (const { rule, workload, origin, summary = rule.fix.summary, ...problem } of ofClients) {
     const { id, fix, confirm, comparedBy } = rule;
     const { object, path, line } = origin;
     const isNamed = [...findings, ...suppressed].some(
@@ -166,7 +166,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       id,
       ...located(object),
       ...problem,
-      fix: { ...fix, snippet, place },
+      fix: { ...fix, summary, snippet, place },
       confirm,
     };
     (isIgnored ? suppressed : findings).push(finding);

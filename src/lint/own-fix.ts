@@ -4,7 +4,7 @@ import type { ServerFacts } from '../model/server-facts.ts';
 import type { Fix } from '../model/verdict/fix.ts';
 import { withCautions } from '../remedy/cautions.ts';
 import type { OwnSetup, Proposal } from '../remedy/remedy.ts';
-import { isResourceCap, serverFacts } from '../source/server-facts.ts';
+import { isAutoscaler, isResourceCap, serverFacts } from '../source/server-facts.ts';
 import { type LintRule, type Problem, wordsOf } from './rule.ts';
 import type { Subject } from './subject.ts';
 
@@ -33,7 +33,8 @@ export function fixWriter(
         : problem.correction;
     const correction = own ?? (setup && remedy?.write(setup)) ?? null;
     const [workload, title] = [subject.workload.metadata.name, remedy?.title ?? general.summary];
-    const fix = tailorFix({ ...general, summary, remedy }, setup, correction);
+    const { fix, withheld } = tailorFix({ ...general, summary, remedy }, setup, correction);
+    if (withheld) return { fix, proposal: null };
     const ownText = snippet && { snippet: withCautions(snippet, correction ? [correction] : []) };
     return {
       fix: snippet === undefined ? fix : { summary: fix.summary, ...ownText },
@@ -45,7 +46,12 @@ export function fixWriter(
 /** Returns a cached look-up of the facts about a server and its related servers. */
 function setupReader(subjects: readonly Subject[]): (server: Subject) => OwnSetup | null {
   const namespaces = [...new Set(subjects.map(({ namespace }) => namespace))];
-  const caps = new Map(namespaces.map((one) => [one, one.objects.filter(isResourceCap)]));
+  const limits = new Map(
+    namespaces.map((one) => [
+      one,
+      one.objects.filter((it) => isResourceCap(it) || isAutoscaler(it)),
+    ]),
+  );
   const known = new Map<Subject, ServerFacts | null>();
   const factsOf = (server: Subject) => {
     if (!known.has(server))
@@ -53,7 +59,7 @@ function setupReader(subjects: readonly Subject[]): (server: Subject) => OwnSetu
         server,
         serverFacts(server, [
           ...new Set([server, ...server.watched].flatMap(({ selectedBy }) => selectedBy)),
-          ...(caps.get(server.namespace) ?? []),
+          ...(limits.get(server.namespace) ?? []),
         ]),
       );
     return known.get(server) ?? null;

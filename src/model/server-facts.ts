@@ -76,6 +76,12 @@ export interface ServerFacts {
     /** The numbers of each probe, by the probe's field. */
     readonly timing?: Readonly<Record<string, Readonly<Record<string, number>>>>;
   };
+  /** The newest version that the image's tag can stand for; absent while the tag still moves. */
+  readonly newestVersion?: { readonly family: 'redis' | 'valkey'; readonly version: string };
+  /** The PodDisruptionBudgets with `minAvailable` that select the pods. */
+  readonly budgets?: readonly { readonly name: string; readonly minAvailable: string }[];
+  /** The HorizontalPodAutoscaler of the workload. */
+  readonly autoscaler?: string;
   /** The image does not rule out Redis 6.0 or older. */
   readonly mayPredate62?: boolean;
   /** The server has no arguments, and adding any may turn off its default snapshots. */
@@ -110,7 +116,7 @@ export interface ServerFacts {
 
 /** What a remedy must know before it adds commands to the start. */
 export interface ScriptFacts {
-  /** A client runs before the server starts. */
+  /** Something may ask for the master before the server starts. */
   readonly asksPeers: boolean;
   /** Something in the server's pod sends CLUSTER MEET. */
   readonly meetsPeers: boolean;
@@ -235,6 +241,12 @@ export const writeFenceCost = 'writes then fail with NOREPLICAS while no replica
 /** With a single replica, min-replicas-to-write stops all writes after every failover. */
 export function hasSpareReplica(podsOfShard: number): boolean {
   return podsOfShard >= 3;
+}
+
+/** Kubernetes rounds a percentage up. */
+export function allowsNoEviction(minAvailable: string, pods: number): boolean {
+  const number = Number.parseInt(minAvailable, 10);
+  return (minAvailable.endsWith('%') ? Math.ceil((number * pods) / 100) : number) >= pods;
 }
 
 export function majorityOf(voters: number): number {

@@ -31,14 +31,14 @@ const maps = ['digests', 'labels', 'settings'] as const;
 // biome-ignore format: One name in each line would fill pages.
 type Kept =
   | 'actions' | 'addedSentinels' | 'addedServers' | 'address' | 'addresses' | 'among' | 'announceIp'
-  | 'announced' | 'answeredId' | 'appendfsync' | 'as' | 'astray' | 'boot' | 'by' | 'changes'
+  | 'announced' | 'answeredId' | 'appendfsync' | 'as' | 'astray' | 'autoscaler' | 'boot' | 'by' | 'changes'
   | 'claims' | 'cli' | 'clusterState' | 'command' | 'configFile' | 'configPath' | 'container' | 'containers'
   | 'cronJob' | 'dataClaim' | 'delivered' | 'dialled' | 'diskMyselfIp' | 'drawn' | 'entries'
   | 'expected' | 'faultId' | 'fields' | 'file' | 'fileVariable' | 'finalizers' | 'flags' | 'folder'
   | 'formerly' | 'formingJobs' | 'functionLibraries' | 'hops' | 'host' | 'id' | 'image' | 'imageDigest' | 'info' | 'instance' | 'ip'
   | 'ips' | 'jobs' | 'key' | 'kind' | 'lastEntry' | 'lateFiles' | 'line' | 'link' | 'master'
   | 'masterHost' | 'masterId' | 'masterLinkStatus' | 'masterName' | 'masters' | 'maxmemoryPolicy' | 'members'
-  | 'modules' | 'monitor' | 'monitoredServices' | 'movedTo' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'
+  | 'minAvailable' | 'modules' | 'monitor' | 'monitoredServices' | 'movedTo' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'
   | 'notRestarted' | 'object' | 'of' | 'oldMaster' | 'orderlyRun' | 'otherwise' | 'outdated' | 'own' | 'owner' | 'path'
   | 'pattern' | 'permissions' | 'persistenceFailures' | 'phase' | 'pod' | 'podIpVariable' | 'pods' | 'probe'
   | 'rejectedUsers' | 'removed' | 'repeats' | 'replicas' | 'restarted' | 'right' | 'role' | 'replicationId' | 'runId' | 'save'

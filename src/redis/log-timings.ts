@@ -1,12 +1,10 @@
 import type { TimingEvent } from '../model/event/profile.ts';
+import { parseLogLine } from './log-line.ts';
 
 /** A duration from a server's log. The log states the size only for an RDB file that it loads. */
 export interface LoggedTiming extends Pick<TimingEvent, 'activity' | 'durationMs'> {
   readonly rdbBytes: number | null;
 }
-
-/** `1:S 26 Dec 2026 11:52:15.658 * text`; a runtime or a wrapper may put something in front. */
-const logLine = /\d+:[MS] (\d{1,2} \w{3} \d{4} \d\d:\d\d:\d\d\.\d{3}) [.*#-] (.*)/;
 
 /** A master answers PSYNC only when it forks, so repl-diskless-sync-delay is over by these lines. */
 const transferBegins = /^Full resync from |^Starting to receive RDB|REPLICA sync: receiving /;
@@ -17,9 +15,8 @@ export function logTimings(log: string): readonly LoggedTiming[] {
   const begunMs = new Map<LoggedTiming['activity'], number>();
   let rdbBytes: number | null = null;
   for (const line of log.split('\n')) {
-    const [, time, text = ''] = logLine.exec(line) ?? [];
-    if (time === undefined) continue;
-    const atMs = Date.parse(`${time} UTC`);
+    const { role = 'other', atMs = Number.NaN, text = '' } = parseLogLine(line.trimEnd()) ?? {};
+    if (role === 'other') continue;
     const finish = (activity: LoggedTiming['activity']) => {
       const fromMs = begunMs.get(activity);
       begunMs.delete(activity);

@@ -252,6 +252,16 @@ const releaseByOption: ReadonlyMap<string, Release> = new Map(
   }),
 );
 
+/** The first version of Redis with a directive; undefined for one that all versions have. */
+export function firstVersionWith(directive: string): string | undefined {
+  const release = releaseByOption.get(directive);
+  if (release) return release.orEarlier ? undefined : release.redis;
+  // Before 5.0 these names had `slave`.
+  return /\breplica(s|of)?\b/.test(directive) && !directive.startsWith('cluster-replicas')
+    ? '5.0'
+    : undefined;
+}
+
 export function hasTrait(version: ServerVersion, trait: Trait): boolean {
   return releases.some((release) => release.traits?.includes(trait) && knows(version, release));
 }

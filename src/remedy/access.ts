@@ -5,7 +5,7 @@ import { redisConf, sentinelConf } from '../model/verdict/fix.ts';
 import { directives, whichVariable } from './directives.ts';
 import { exampleLines, type Field, fields } from './fields.ts';
 import { dataServerOf, inContainer } from './forms.ts';
-import { nothingToChange, remedy } from './remedy.ts';
+import { remedy } from './remedy.ts';
 import { settingRemedy } from './settings.ts';
 
 const passwordLines = ['requirepass PASSWORD', 'masterauth PASSWORD'];
@@ -70,7 +70,7 @@ export const exporterPassword = remedy(
   ({ server }) => {
     const { exporter, password } = server;
     if (exporter === null) return null;
-    if (exporter.hasPassword) return nothingToChange;
+    if (exporter.hasPassword) return { inForce: 'a password for the exporter' };
     return {
       ...fields(
         server,

@@ -4,7 +4,14 @@ import { shell } from '../model/verdict/fix.ts';
 import { ownValue } from './directives.ts';
 import { cliFor, loginNote, sentinelOf, whichLogin } from './forms.ts';
 import { patientStartup } from './probes.ts';
-import { type Correction, type Hazard, type OwnSetup, remedy, together } from './remedy.ts';
+import {
+  type Correction,
+  type Hazard,
+  type OwnSetup,
+  type Remedy,
+  remedy,
+  together,
+} from './remedy.ts';
 import { atStart, headlessNote, monitoredPod, podHosts, whetherHeadless } from './script-forms.ts';
 import { addingToConf } from './sentinels.ts';
 
@@ -137,7 +144,11 @@ function withTimeToWait(asking: Correction, setup: OwnSetup, waitSeconds: number
   return together(asking, probe, `a startup probe must allow for a wait of ${waitSeconds} s`);
 }
 
-export const askSentinelsAtStart = remedy(
+/** A run cannot tell what a script does with the answer. */
+const despiteAsking =
+  "The pod asks its peers already, so let it follow the master that they name, and wait for the failover while the Sentinels name this pod or do not answer, in the server's own container; an init container does not run again after a crash";
+
+const askAtStart = remedy(
   { id: 'ask-sentinels', title: 'Ask the Sentinels for the master before the server starts' },
   shell(
     '# in place of the command that starts the server; with a password, set REDISCLI_AUTH in env',
@@ -184,7 +195,7 @@ export const askSentinelsAtStart = remedy(
       'replicaof' in server.settings ||
       monitors(sentinel, server) ||
       all.some(({ workload }) => workload.name === server.workload.name);
-    if (server.script?.asksPeers) return { showsExample: true };
+    if (server.script?.asksPeers) return { showsExample: true, summary: despiteAsking };
     const whole = together(
       withTimeToWait(asking, setup, waitSeconds),
       learningReplicas(sentinel, server) ?? {},
@@ -204,3 +215,5 @@ export const askSentinelsAtStart = remedy(
     };
   },
 );
+
+export const askSentinelsAtStart: Remedy = { ...askAtStart, asksSentinels: true };

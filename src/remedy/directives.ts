@@ -42,7 +42,8 @@ export function directives(server: ServerFacts, ...wanted: readonly string[]): C
   const lines = missingLines(server, wanted);
   if (lines.length === 0) {
     const names = wanted.map(directiveName).join(' and ');
-    return { caveat: `the manifests have the right ${names} already` };
+    const caveat = `the manifests have that already, so look for what overrides them`;
+    return { inForce: `the right ${names}`, lines: wanted, caveat };
   }
   const name = server.password?.variable;
   const goals = lines.map((line) =>

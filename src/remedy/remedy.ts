@@ -36,6 +36,10 @@ export interface Hazard {
 export interface Correction {
   /** A patch meets all goals or none. Without goals, there is nothing to patch. */
   readonly goals?: readonly Goal[];
+  /** What the manifests have already, so that the change is no advice: `the right maxclients`. */
+  readonly inForce?: string;
+  /** The directives behind `inForce`, which a run may have seen with other values. */
+  readonly lines?: readonly string[];
   /** The manifests show too little for goals, so the fix has the remedy's example. */
   readonly showsExample?: true;
   /** What the goals change, where the remedy's title does not say it. */
@@ -64,6 +68,8 @@ export interface RemedyName {
 export interface Remedy extends RemedyName {
   /** For `explain`, and for a set-up whose manifests show too little. */
   readonly example: Snippet;
+  /** The change works only if the Sentinels know the master. */
+  readonly asksSentinels?: true;
   /** Null where the manifests show too little. */
   write(setup: OwnSetup): Correction | null;
 }

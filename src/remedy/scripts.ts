@@ -6,7 +6,7 @@ import { ownValue, settingGoal } from './directives.ts';
 import { fields } from './fields.ts';
 import { cliFor, inContainer, loginNote, podIp, whichLogin } from './forms.ts';
 import { variableMark } from './goal.ts';
-import { nothingToChange, remedy } from './remedy.ts';
+import { remedy } from './remedy.ts';
 import { atStart, headlessNote, podHosts, whetherHeadless } from './script-forms.ts';
 import { settingRemedy } from './settings.ts';
 
@@ -20,7 +20,7 @@ export const announcePodIp = remedy(
     "  - '$(POD_IP)'",
   ),
   ({ server }) => {
-    if (server.announcesPodIp) return nothingToChange;
+    if (server.announcesPodIp) return { inForce: "the pod's address in cluster-announce-ip" };
     const line = `cluster-announce-ip ${variableMark}`;
 
     const fixed = ownValue(server, 'cluster-announce-ip') ?? '';
@@ -118,7 +118,8 @@ export const execServer = remedy(
   ({ server }) => {
     const { start, script } = server;
     if (start === null) return null;
-    if (start.form === 'arguments' || !start.staysAsParent) return nothingToChange;
+    if (start.form === 'arguments' || !start.staysAsParent)
+      return { inForce: 'the server as the first process' };
     const goals = [{ kind: 'signal', server }] as const;
     if (script?.isInBackground) {
       const title = 'Pass SIGTERM on to the server';

@@ -5,14 +5,7 @@ import { directives, ownValue, settingGoal } from './directives.ts';
 import { fields } from './fields.ts';
 import { dataServerOf, podsOf } from './forms.ts';
 import type { Goal } from './goal.ts';
-import {
-  type Correction,
-  type Hazard,
-  nothingToChange,
-  type OwnSetup,
-  remedy,
-  together,
-} from './remedy.ts';
+import { type Correction, type Hazard, type OwnSetup, remedy, together } from './remedy.ts';
 import { atStart, headlessNote, monitoredPod } from './script-forms.ts';
 import { asStatefulSet, namedNamespace, replicasOf } from './workload.ts';
 
@@ -24,7 +17,8 @@ function majorityQuorum(server: ServerFacts, majority: number, grows: boolean): 
   const kept = words.slice(0, 3).map((word) => word ?? 'COMPUTED');
   const line = `sentinel monitor ${kept.join(' ')} ${majority}`;
   const quorum = Number(words[3]);
-  if (quorum === majority || (quorum < majority && !grows)) return nothingToChange;
+  if (quorum === majority || (quorum < majority && !grows))
+    return { inForce: `a quorum of ${quorum}` };
   if (shown?.length === 4) return directives(server, line);
   return {
     caveat: `the quorum is the last word of sentinel monitor, and ${majority} is a majority here`,
@@ -142,7 +136,8 @@ function byHostNames(setup: OwnSetup, isFull = false): Correction {
     ...sentinels.flatMap((one) => directives(one, ...hostNameLines).goals ?? []),
     ...announced.flatMap((one) => one?.goals ?? []),
   ];
-  return { goals, ...(monitors.includes(null) && { question: whichNamespace }) };
+  if (monitors.includes(null)) return { goals, question: whichNamespace };
+  return { goals, inForce: 'host names for the servers and in the Sentinels' };
 }
 
 const byHostName = 'Let the Sentinels know each server by its host name alone';

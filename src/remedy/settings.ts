@@ -60,7 +60,7 @@ export const fence = remedy(
         ...(Number(ownValue(server, 'min-replicas-to-write')) > 0 ? [] : [fenceLine]),
         ...(ownValue(server, 'min-replicas-max-lag') === '0' ? ['min-replicas-max-lag 10'] : []),
       ];
-      if (lines.length === 0) return nothingToChange;
+      if (lines.length === 0) return { inForce: 'min-replicas-to-write' };
       const question =
         'Can the probes do without their write? A master without a replica would fail them';
       return {

@@ -99,7 +99,7 @@ export const keepNodesConf = remedy(
   ({ server }) => {
     const { nodesConf, data } = server;
     if (nodesConf === null || data === null) return null;
-    if (nodesConf.isPersistent) return nothingToChange;
+    if (nodesConf.isPersistent) return { inForce: `${nodesConf.path} on a claim` };
     const line = `cluster-config-file ${data.folder}/${nodesConf.path.split('/').at(-1)}`;
     const moved = directives(server, line);
     if (data.isPersistent) {
@@ -120,11 +120,13 @@ function turnOnAppendOnly(server: ServerFacts): Correction {
     kind: 'append-only',
     reason: 'a server that restarts with appendonly and has no such file yet starts empty',
   };
-  const set = directives(server, 'appendonly yes');
+  const { inForce, ...set } = directives(server, 'appendonly yes');
   const question =
     'Does the start restore a snapshot? With appendonly, the server would ignore it and start empty';
   return {
     ...set,
+    ...(inForce && server.data?.isPersistent && { inForce: 'appendonly and a claim' }),
+    ...(inForce && !server.data?.isPersistent && { caveat: 'appendonly is on already' }),
     title: appendOnlyTitle,
     migration,
     ...(set.goals && server.data?.mayBeRestored && { question }),
@@ -227,7 +229,7 @@ export const ownVolume = remedy(
   { id: 'fs-group', title: "Set the pod's fsGroup" },
   inPodSpec('securityContext:', '  fsGroup: 999'),
   ({ server }) => {
-    if (server.fields.includes('pod.securityContext.fsGroup')) return nothingToChange;
+    if (server.fields.includes('pod.securityContext.fsGroup')) return { inForce: 'an fsGroup' };
     const own = server.runAs.group || server.runAs.user;
     const field = { path: ['securityContext', 'fsGroup'], value: own || imageUserId };
     return { ...fields(server, { of: 'pod' }, field), ...(!own && { doubt: whichIds }) };

@@ -1,7 +1,9 @@
 /** Remedies for the kind of a workload, the number of its pods and the order of their starts. */
-import type { ServerFacts } from '../model/server-facts.ts';
+
+import { allowsNoEviction, type ServerFacts } from '../model/server-facts.ts';
 import { exampleLines, type Field, fields } from './fields.ts';
 import { inSpecOf, podsOf } from './forms.ts';
+import type { Goal } from './goal.ts';
 import { type Correction, type Hazard, nothingToChange, remedy } from './remedy.ts';
 
 /** A pod's revision label has 63 characters, for this name, a dash and a hash of up to ten. */
@@ -107,6 +109,17 @@ export const oneServer = remedy(
   ({ server }) => {
     const question =
       'Is one server enough, and may the keys that only the other pods have be lost?';
-    return Number(server.replicas) > 1 ? { ...replicasOf(server, 1), question } : nothingToChange;
+    if (!(Number(server.replicas) > 1)) return nothingToChange;
+    const blocking = server.budgets?.filter((one) => allowsNoEviction(one.minAvailable, 1)) ?? [];
+    const relaxed = blocking.flatMap(({ name }): Goal[] => {
+      const object = { kind: 'PodDisruptionBudget', name, namespace: server.workload.namespace };
+      return [
+        { kind: 'value', object, path: ['spec', 'minAvailable'], value: undefined },
+        { kind: 'value', object, path: ['spec', 'maxUnavailable'], value: 1 },
+      ];
+    });
+    const caveat = `with one pod, PodDisruptionBudget ${blocking[0]?.name} needs maxUnavailable: 1 in place of minAvailable, or it blocks every drain`;
+    const goals = [...replicasOf(server, 1).goals, ...relaxed];
+    return { goals, question, ...(blocking.length > 0 && { caveat }) };
   },
 );

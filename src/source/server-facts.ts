@@ -1,5 +1,6 @@
+import { asMap } from '../model/json-value.ts';
 import { type KubeObject, sortedByName } from '../model/kube/kube-object.ts';
-import { serviceSelects } from '../model/kube/label-selector.ts';
+import { matchesSelector, serviceSelects } from '../model/kube/label-selector.ts';
 import type { ServerFacts } from '../model/server-facts.ts';
 import type { ReportedSettings } from '../model/setting-rules.ts';
 import { exporterPorts } from './parts/exporters.ts';
@@ -9,7 +10,7 @@ import { factsOf } from './server/facts.ts';
 import { monitoredHosts, serviceHosts } from './server/monitored-services.ts';
 import { dataFolderOf, type Server } from './server/server.ts';
 import { plainWord } from './server/start-facts.ts';
-import { takesSnapshots } from './server/version.ts';
+import { imageVersionOf, takesSnapshots } from './server/version.ts';
 import type { Setup } from './setup.ts';
 
 /** The exporter in a server's pod. */
@@ -24,18 +25,48 @@ export function isResourceCap({ kind }: KubeObject): boolean {
   return kind === 'LimitRange' || kind === 'ResourceQuota';
 }
 
-/** The facts of one server; `objects` has at least the Services that select it or its master, and the caps. */
+export function isAutoscaler({ kind }: KubeObject): boolean {
+  return kind === 'HorizontalPodAutoscaler';
+}
+
+/** The objects that depend on the number of the server's pods. */
+function dependentsOf(
+  { workload, labels }: Server,
+  objects: readonly KubeObject[],
+): Pick<ServerFacts, 'budgets' | 'autoscaler'> {
+  const budgets = objects.flatMap(({ kind, metadata, spec }) => {
+    if (kind !== 'PodDisruptionBudget' || !matchesSelector(asMap(spec).selector, labels)) return [];
+    const [name, minAvailable] = [plainWord(metadata.name), String(asMap(spec).minAvailable)];
+    return name && /^\d+%?$/.test(minAvailable) ? { name, minAvailable } : [];
+  });
+  const scaler = objects.filter(isAutoscaler).find(({ spec }) => {
+    const { kind, name } = asMap(asMap(spec).scaleTargetRef);
+    return kind === workload.kind && name === workload.metadata.name;
+  });
+  const autoscaler = plainWord(scaler?.metadata.name);
+  return { ...(budgets.length > 0 && { budgets }), ...(autoscaler && { autoscaler }) };
+}
+
+/**
+ * The facts of one server. `objects` has at least what selects the server or its master, the caps and
+ * the autoscalers.
+ */
 export function serverFacts(server: Server, objects: readonly KubeObject[]): ServerFacts | null {
   const services = objects.filter((one) => serviceSelects(one, server.labels));
   const facts = factsOf(server, sortedByName(services), exporterOf(server));
   const isCache = evictionPolicy(server) !== null && takesSnapshots(server) === false;
   const hosts = monitoredHosts(server);
+  const image = imageVersionOf(server);
   const monitored = objects.filter((one) => serviceHosts(one).some((host) => hosts.includes(host)));
   const namesOf = (some: readonly KubeObject[]) =>
     sortedByName(some).flatMap(({ metadata }) => plainWord(metadata.name) ?? []);
   return (
     facts && {
       ...facts,
+      ...dependentsOf(server, objects),
+      ...(image?.newest.every(Number.isFinite) && {
+        newestVersion: { family: image.family, version: image.newest.join('.') },
+      }),
       isCache,
       services: namesOf(services),
       monitoredServices: namesOf(monitored),

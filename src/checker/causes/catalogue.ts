@@ -1,8 +1,10 @@
 import type { Diagnostic, Finding } from '../../model/verdict/finding.ts';
 import type { Fix } from '../../model/verdict/fix.ts';
+import { applicationChecks } from '../../model/verdict/subject.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
 import { repeatedErrorText } from '../diagnostics/repeated-errors.ts';
-import { fixOf } from '../fixes/fix.ts';
+import { fixOf, variantOf, withHardened } from '../fixes/fix.ts';
+import { isNoFix, noFixSummary, waitsForSentinels } from '../fixes/gate.ts';
 import { type Cause, symptomsOfKind } from './cause.ts';
 import type { CauseContext } from './context.ts';
 import { dataLossCauses, isOfLostData } from './data/data-loss.ts';
@@ -83,7 +85,14 @@ interface Fit {
   readonly detail: string | null;
 }
 
-/** A rule that matches a loss names something other than a change of master, such as a restore. */
+function doubtOf(cause: Cause, context: CauseContext): string | null {
+  return 'toDecide' in cause ? cause.toDecide : (cause.doubt?.(context) ?? null);
+}
+
+/**
+ * The causes that fit, the best first. A rule that matches a loss names something other than a change
+ * of master, such as a restore.
+ */
 function fittingCauses(
   check: Finding['id'],
   symptoms: readonly Symptom[],
@@ -97,7 +106,19 @@ function fittingCauses(
   const ofLoss = causesOfLoss(symptoms, context)
     .flatMap((id) => candidates.filter((cause) => cause.id === id))
     .map((cause) => ({ cause, detail: cause.detail?.(context) ?? null }));
-  return [...ofRules, ...ofLoss];
+  const fits = [...ofRules, ...ofLoss];
+  const isOfSentinels = ({ cause }: Fit) => sentinelCauses.some(({ id }) => id === cause.id);
+  // A fix that asks the Sentinels must wait for the cause of their own failure.
+  const mustWait = ({ cause }: Fit) =>
+    context.areSentinelsLost &&
+    variantOf(cause.fix, context).remedy?.asksSentinels &&
+    fits.some(isOfSentinels);
+  // Among the rules, a guess at a root still precedes its consequences.
+  const isGuess = ({ cause }: Fit) => doubtOf(cause, context) !== null;
+  // A wipe is deduced from the missing keys, so it is no better evidence than they are.
+  const isTraced = Boolean(context.loss) && !context.wiped && !ofLoss.every(isGuess);
+  const rank = (fit: Fit) => (mustWait(fit) ? 2 : Number(isTraced && isGuess(fit)));
+  return fits.toSorted((a, b) => rank(a) - rank(b));
 }
 
 function fixFor({ fix, narrow }: Cause, symptoms: readonly Symptom[], context: CauseContext): Fix {
@@ -116,13 +137,20 @@ export function withCause(given: Finding, context: CauseContext): Finding {
   const finding = isLoss ? { ...given, failsForLoss: true as const } : given;
   const [first, ...others] = fittingCauses(id, symptoms, context);
   if (!first) {
-    const logged = repeatedErrorText(context.repeats ?? []);
+    const { repeats = [] } = context;
+    // The diagnostics quote the others too.
+    const logged =
+      repeatedErrorText(repeats.filter(({ part }) => part !== 'other')) ??
+      repeatedErrorText(repeats);
     const observed = finding.observed + (logged === null ? '' : `; ${logged}`);
-    return { ...finding, observed, why: unknownCause };
+    const fix = withHardened({ summary: noFixSummary() }, context);
+    const isOfRedis = !finding.client && !applicationChecks.includes(id);
+    const hasPointer = isOfRedis && fix.summary !== noFixSummary();
+    return { ...finding, observed, why: unknownCause, ...(hasPointer && { fix }) };
   }
   const { cause, detail } = first;
   const fix = fixFor(cause, symptoms, context);
-  const toDecide = 'toDecide' in cause ? cause.toDecide : cause.doubt?.(context);
+  const toDecide = doubtOf(cause, context);
   const said = detail ? `${cause.explanation}. ${detail}` : cause.explanation;
   // Every output shows this text, so none can state a guess as a fact.
   const explanation = toDecide ? `A guess: ${said}. To decide, ${toDecide}` : said;
@@ -153,14 +181,41 @@ export function evidenceOfCause(
   return fittingCauses(id, symptoms, context)[0]?.cause.seen?.(context, symptoms) ?? [];
 }
 
+/** Without a fix, the reader has to work from the difference. */
+export function expectedAndSeen({
+  fix,
+  expected,
+  observed,
+  evidence,
+}: Finding): readonly Diagnostic[] {
+  if (!fix || !isNoFix(fix)) return [];
+  const lines = [...new Set([observed, ...evidence])].slice(0, maxSeenLines);
+  return [{ kind: 'expected', summary: `this, although the check expects: ${expected}`, lines }];
+}
+
+const maxSeenLines = 4;
+
 /** Gives a failure the cause of the failure from which it follows, so that it is reported once. */
 export function withSharedCause(finding: Finding, all: readonly Finding[]): Finding {
   if (finding.verdict !== 'fail') return finding;
   const { cause, why, explanation, fix } =
-    crashBehind(finding, all) ?? routeBehind(finding, all) ?? sameOutage(finding, all) ?? {};
-  return cause && why && explanation && fix
-    ? { ...finding, cause, why, explanation, fix }
-    : finding;
+    crashBehind(finding, all) ??
+    routeBehind(finding, all) ??
+    sentinelsBehind(finding, all) ??
+    sameOutage(finding, all) ??
+    {};
+  if (!(cause && why && explanation && fix)) return finding;
+  const { diagnostics: own = [], ...rest } = finding;
+  const diagnostics = own.filter(({ kind }) => kind !== 'expected' || isNoFix(fix));
+  return { ...rest, ...(diagnostics.length > 0 && { diagnostics }), cause, why, explanation, fix };
+}
+
+/** Asking the Sentinels helps only once they have a master. */
+function sentinelsBehind({ fix, faultId }: Finding, all: readonly Finding[]): Finding | undefined {
+  if (!fix || !waitsForSentinels(fix)) return undefined;
+  return ['promotion', 'sentinels-agree', 'no-ghosts']
+    .flatMap((check) => all.filter((one) => one.id === check && one.faultId === faultId))
+    .find((one) => one.fix && !isNoFix(one.fix));
 }
 
 /** No reconnect helps a client whose address leads to a replica. */

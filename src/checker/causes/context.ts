@@ -6,12 +6,15 @@ import type { CountedError, Diagnosis, RepeatedError } from '../../model/verdict
 import type { Finding } from '../../model/verdict/finding.ts';
 import { applicationChecks } from '../../model/verdict/subject.ts';
 import type { Violation } from '../../model/verdict/violation.ts';
+import type { SentinelMaster } from '../../model/view.ts';
+import { topologyOf } from '../../topology/catalogue.ts';
 import { livePods, type WorldState } from '../../topology/state.ts';
 import {
   type StalledWorkload,
   stalledWorkloadOf,
 } from '../applications/connections/stalled-workload.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
+import { type MasterPeriod, rolesOf } from '../availability/master-periods.ts';
 import {
   type AppDisruption,
   appDisruption,
@@ -142,7 +145,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
   const own = account?.victims ?? [];
   const all = perFault.flatMap(({ victims }) => victims);
   // Data stays lost, so a check of the whole run may show what an earlier fault wiped.
-  const [wiped] = [own, all]
+  const [wiped] = (finding.faultId === undefined ? [own, all] : [own])
     .map((victims) => victims.filter(({ record }) => record.mode === 'wiped'))
     .filter((victims) => victims.length > 0);
   const replaced = finding.faultId === undefined ? (wiped ?? own) : own;
@@ -158,6 +161,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     ({ isProxy, service }) =>
       isProxy || (service !== undefined && service === ofFix.declared?.proxy?.service),
   );
+  const world = fault?.after ?? run.faults[0]?.before ?? worldAt(run.events, run.endUs);
   const context: CauseContext = {
     check: finding.id,
     fault,
@@ -165,7 +169,8 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     findings: sources.findings.filter(
       ({ faultId }) => faultId === undefined || related.includes(faultId),
     ),
-    world: fault?.after ?? run.faults[0]?.before ?? worldAt(run.events, run.endUs),
+    world,
+    areSentinelsLost: areSentinelsLost(world),
     ...(first && { before: first.before, events: during(run.events, first) }),
     failovers: all.map(({ moments }) => moments),
     followsFailover:
@@ -221,14 +226,46 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
       .map(({ client }) => (client === 'plain' ? 'no-tls' : 'no-password')),
   };
   const { repeats = [] } = diagnosisFor(run, finding, context);
-  return { ...context, repeats: repeats.filter((one) => isInvolved(one, context)) };
+  return { ...context, repeats: repeats.filter((one) => isInvolved(one, context, run)) };
+}
+
+/** Who was a master during the faults of this context. A period from before them begins at -1. */
+export function masterPeriods({
+  before,
+  events = [],
+  topologyVariant,
+}: CauseContext): readonly MasterPeriod[] {
+  const first = [...(before?.views.values() ?? [])].map(
+    (view) => ({ kind: 'view', view, atUs: -1, seq: -1 }) as const,
+  );
+  const topology = topologyOf(topologyVariant === 'inCluster' ? 'cluster' : 'sentinel');
+  return rolesOf({ events: [...first, ...events], topology }).periods;
+}
+
+function areSentinelsLost({ sentinels }: WorldState): boolean {
+  const masters = [...sentinels.values()].flatMap(({ sentinel }) => sentinel?.masters ?? []);
+  return masters.length > 0 && masters.every(isUnreached);
+}
+
+export function isUnreached({ flags }: SentinelMaster): boolean {
+  return flags.includes('s_down') || flags.includes('disconnected');
 }
 
 /** An app logs errors whenever Redis is away, which says nothing about a failure of the servers. */
-function isInvolved({ part, workload }: RepeatedError, { check, blocking }: CauseContext): boolean {
+function isInvolved(
+  { part, workload }: RepeatedError,
+  { check, blocking, declared }: CauseContext,
+  run: RunIndex,
+): boolean {
   if (blocking) return blocking.name.endsWith(` ${workload}`);
   if (applicationChecks.includes(check) || part === 'redis' || part === 'sentinel') return true;
-  return part === 'app' && Boolean(checkTraits[check].aboutService);
+  if (part === 'app') return Boolean(checkTraits[check].aboutService);
+  const own = ofKind(run.events, 'workloads')
+    .flatMap(({ workloads }) => workloads)
+    .findLast(({ name }) => name.endsWith(`/${workload}`));
+  // What is no client may be what should have formed or repaired Redis.
+  if (declared?.formingJobs?.includes(workload) || own?.supportsRedis) return true;
+  return own === undefined && !run.plan.setup.existing;
 }
 
 /** How a server rejects a connection beyond `maxclients` (networking.c, acceptCommonHandler). */

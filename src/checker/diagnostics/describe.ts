@@ -7,6 +7,7 @@ import type {
   Diagnosis,
   FailedSync,
   ForeignAddress,
+  RepeatedError,
 } from '../../model/verdict/diagnosis.ts';
 import type { Diagnostic, Finding } from '../../model/verdict/finding.ts';
 import { isName } from '../../topology/host.ts';
@@ -26,7 +27,7 @@ export function withDiagnostics(
   diagnosis: Diagnosis,
   leading: readonly Diagnostic[] = [],
 ): Finding {
-  const { exits, blocked, syncs, errors, addresses } = diagnosis;
+  const { exits, blocked, syncs, errors, addresses, repeats = [] } = diagnosis;
   // Every failover raises some error counts, so they say nothing about a doubt.
   const isUnserved = finding.verdict === 'fail' && checkTraits[finding.id].aboutService;
   const quoted = new Set([...exits, ...blocked].flatMap(({ lines }) => lines));
@@ -36,6 +37,11 @@ export function withDiagnostics(
   const waiting = (some: readonly BlockedStart[]) =>
     alike(some, (one) => [one.workload, one.container, one.state]).map(ofBlocked);
   const unsynced = (some: readonly FailedSync[]) => alike(some, ({ role }) => [role]).map(ofSyncs);
+  const shown = new Set([...quoted, ...syncs.flatMap(({ lines }) => lines)].map(gistOf));
+  // Every failover makes the servers repeat errors for a while.
+  const lasting = repeats.filter(
+    (one) => (one.isOngoing || !isOfServer(one)) && !shown.has(gistOf(one.text)),
+  );
   const diagnostics = [
     ...leading,
     ...exited(exits.filter(isOfServer).toSorted((a, b) => exitRank(a) - exitRank(b))),
@@ -43,6 +49,7 @@ export function withDiagnostics(
     ...waiting(blocked.filter(isOfServer)),
     ...exited(exits.filter((one) => !isOfServer(one))),
     ...waiting(blocked.filter((one) => !isOfServer(one))),
+    ...(finding.verdict === 'fail' ? ofRepeats(lasting) : []),
     ...unsynced(otherSyncs.filter(({ lines }) => !syncRefusal(lines))),
     ...(isUnserved && errors.length > 0 ? [ofErrors(errors)] : []),
     ...addresses.slice(0, maxEntries).map(ofAddress),
@@ -50,7 +57,7 @@ export function withDiagnostics(
   return diagnostics.length === 0 ? finding : { ...finding, diagnostics };
 }
 
-function isOfServer({ part }: ContainerExit | BlockedStart): boolean {
+function isOfServer({ part }: ContainerExit | BlockedStart | RepeatedError): boolean {
   return part !== 'app' && part !== 'other';
 }
 
@@ -143,6 +150,20 @@ function ofSyncs([{ pod, role, lines }, ...others]: Group<FailedSync>): Diagnost
     summary: `${role === 'master' ? 'master ' : ''}${pod} logged this about replication${likewise(others.map((one) => one.pod))}`,
     lines: linesOf(lines),
   };
+}
+
+function ofRepeats(repeats: readonly RepeatedError[]): readonly Diagnostic[] {
+  const byContainer = Map.groupBy(repeats, ({ pod, container }) => `${pod}/${container}`);
+  const all = [...byContainer].map(([name, own]) => ({
+    name,
+    ...own[0],
+    lines: [...new Map(own.map(({ text }) => [gistOf(text), text])).values()],
+  }));
+  return alike(all, (one) => [one.workload, one.container]).map(([first, ...others]) => ({
+    kind: 'repeated',
+    summary: `${first.name} logged this again and again${likewise(others.flatMap(({ pod }) => pod ?? []))}`,
+    lines: linesOf(first.lines),
+  }));
 }
 
 function ofErrors(errors: readonly CountedError[]): Diagnostic {

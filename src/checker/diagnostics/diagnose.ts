@@ -1,7 +1,7 @@
 import type { RunEvent } from '../../model/event.ts';
 import type { Diagnosis } from '../../model/verdict/diagnosis.ts';
 import type { WorldState } from '../../topology/state.ts';
-import { during, type IndexedFault, type RunIndex, worldAt } from '../run-index.ts';
+import { during, type IndexedFault, ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { blockedStarts, containerExits } from './pods.ts';
 import { repeatedErrorsIn } from './repeated-errors.ts';
 import { countedErrors, failedSyncs, foreignAddresses } from './servers.ts';
@@ -22,12 +22,13 @@ function diagnosisOf(run: RunIndex, fault: IndexedFault | null): Diagnosis {
   const endUs = spanEndUs < run.endUs ? spanEndUs : Number.POSITIVE_INFINITY;
   const events: readonly RunEvent[] = during(run.events, { beginUs: fault?.beginUs ?? 0, endUs });
   const period = { fault, world, events, isExisting: run.plan.setup.existing === true };
+  const watched = new Set(ofKind(run.events, 'pod').map(({ pod }) => pod.uid));
   return {
     exits: containerExits(period),
     blocked: blockedStarts(period),
     syncs: failedSyncs(world, events),
     errors: fault ? countedErrors(run.events, fault) : [],
     addresses: foreignAddresses(world),
-    repeats: repeatedErrorsIn(world, events),
+    repeats: repeatedErrorsIn(world, events, watched),
   };
 }

@@ -28,8 +28,18 @@ type PodOfPart = Pick<PodEvent, 'pod' | 'part'>;
 /** Dependencies come before the parts that wait for them. The observer is not part of the set-up. */
 const partOrder: readonly PodEvent['part'][] = ['sentinel', 'redis', 'other', 'app'];
 
-function podsOf({ world, fault, isExisting }: Period): readonly PodOfPart[] {
-  const all = [...world.pods.values()];
+/** The pods that were deleted in the period, each as it was before its deletion began. */
+function gonePods({ world, events }: Period): readonly PodOfPart[] {
+  const living = ofKind(events, 'pod').filter(({ pod }) => !pod.terminating);
+  const last = new Map(living.map((one) => [one.pod.uid, one]));
+  return [...last.values()].filter(({ pod }) => world.pods.get(pod.uid)?.pod.terminating ?? true);
+}
+
+function podsOf(
+  { world, fault, isExisting }: Period,
+  gone: readonly PodOfPart[] = [],
+): readonly PodOfPart[] {
+  const all = [...world.pods.values(), ...gone];
   const doneJobs = all.flatMap(({ pod }) => (pod.phase === 'Succeeded' ? workloadOf(pod) : []));
   const readyBefore = [...(fault?.before.pods.values() ?? [])].flatMap(({ pod }) =>
     pod.ready ? workloadOf(pod) : [],
@@ -75,10 +85,15 @@ function hasExited({ fault }: Period, { pod, part }: PodOfPart, now: ContainerSt
 }
 
 export function containerExits(period: Period): readonly ContainerExit[] {
-  return podsOf(period).flatMap(({ pod, part }) =>
+  const gone = gonePods(period);
+  const isGone = (pod: PodState) => gone.some((one) => one.pod === pod);
+  const hasReadyHeir = (pod: PodState) =>
+    podsOf(period).some((one) => one.pod.ready && workloadOf(one.pod) === workloadOf(pod));
+  return podsOf(period, gone).flatMap(({ pod, part }) =>
     pod.containers.flatMap((container) => {
       const exit = exitOf(container);
       if (exit === null || !hasExited(period, { pod, part }, container)) return [];
+      if (isGone(pod) && exit.exitCode === 0) return [];
       const { name, restarts, ready, message } = container;
       // A program that could not be run has no log, but a message from the runtime.
       const hasMessage = exit.reason === 'StartError' && message?.startsWith('back-off') === false;
@@ -91,7 +106,7 @@ export function containerExits(period: Period): readonly ContainerExit[] {
         exitCode: exit.exitCode,
         reason: exit.reason,
         restarts,
-        runsAgain: ready,
+        runsAgain: isGone(pod) ? hasReadyHeir(pod) : ready,
         lines: logOf(period, pod, name),
         warnings: withoutRepeats([...ofRuntime, ...warningsOf(period, pod, name)]),
       };
@@ -146,9 +161,12 @@ function blockedIn(period: Period, { pod, part }: PodOfPart): readonly BlockedSt
 
 /** Earlier releases recorded only the last lines, and only during the start. */
 function logOf({ events }: Period, pod: PodState, container: string): readonly string[] {
-  const excerpt = ofKind(events, 'log-excerpt').findLast(
-    (one) => one.about === 'exit' && one.uid === pod.uid && one.container === container,
+  const own = ofKind(events, 'log-excerpt').filter(
+    (one) => one.uid === pod.uid && one.container === container,
   );
+  const excerpt =
+    own.findLast(({ about }) => about === 'exit') ??
+    own.findLast(({ about }) => about === 'own-exit');
   if (excerpt) return excerpt.lines;
   const last = ofKind(events, 'pod-log').findLast(
     (one) => one.pod === pod.name && one.container === container,

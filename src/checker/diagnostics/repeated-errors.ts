@@ -6,15 +6,18 @@ import type { WorldState } from '../../topology/state.ts';
 import { ofKind } from '../run-index.ts';
 import { namesText } from './describe.ts';
 
+/** @param known the uid of every pod that the run has watched */
 export function repeatedErrorsIn(
   world: WorldState,
   events: readonly RunEvent[],
+  known: ReadonlySet<string>,
 ): readonly RepeatedError[] {
-  return ofKind(events, 'repeated-errors').flatMap(({ uid, errors }) => {
+  return ofKind(events, 'repeated-errors').flatMap(({ uid, pod, container, errors }) => {
     const entry = world.pods.get(uid);
-    if (entry === undefined || entry.part === 'observer') return [];
-    const { pod, part } = entry;
-    return errors.map((error) => ({ ...error, pod: pod.name, part, workload: workloadOf(pod) }));
+    if (entry ? entry.part === 'observer' : known.has(uid)) return [];
+    // An operator may run in a namespace that the run does not watch.
+    const [part, workload] = entry ? [entry.part, workloadOf(entry.pod)] : ['other' as const, pod];
+    return errors.map((error) => ({ ...error, pod, container, part, workload }));
   });
 }
 

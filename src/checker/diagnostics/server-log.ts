@@ -1,5 +1,6 @@
 /** The reasons that Redis logs when it refuses to start or to sync, each with its own remedy. */
-import { unresolvedHostText } from '../../expectations/never-starts.ts';
+import { withoutPrefix } from '../../expectations/log-lines.ts';
+import { refusalsIn, type StartRefusal } from '../../expectations/start-refusals.ts';
 import { redisConf } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import {
@@ -25,146 +26,123 @@ export const inEitherWorkload = ['server-workload', 'sentinel-workload'] as cons
 export const configFileFirst =
   'Make the configuration file the first argument, before every option';
 
-/** rdb.c; Valkey has the same words. */
-const newerFormat = /Can't handle RDB format version (\d+)/;
-
-/** aof.c, server.c and cluster.c. */
-const deniedDataFile =
-  /(?:can't open (?:or create )?(?:the )?append|Fatal error loading the DB|in order to acquire a lock).*Permission denied/i;
-
-function firstMatch(lines: readonly string[], pattern: RegExp): string | undefined {
-  return lines.map((line) => pattern.exec(line)?.[1]).find((match) => match !== undefined);
+interface Refused {
+  /** What the decisive line names. */
+  readonly detail: string;
+  /** The directive that the log quotes. */
+  readonly directive: string;
+  readonly isSentinel: boolean;
 }
+
+function reason(text: string, summary: string, rest: Partial<Advice> = {}): LoggedReason {
+  return { text, advice: { summary, at: inWorkload, ...rest } };
+}
+
+const unresolvedHost = 'cannot resolve a host name in its configuration';
+const waitForName = 'Correct the host name, or let the start script wait until the name resolves';
+const atMonitor = { at: atSentinelSetting('monitor') };
+
+const reasons: Readonly<Record<StartRefusal, (refused: Refused) => LoggedReason>> = {
+  'newer-format': ({ detail }) =>
+    reason(
+      `cannot load its data, which has the newer RDB format ${detail}`,
+      'Keep a server version that is at least that of the one which wrote the data; Redis cannot load the files of a newer RDB format, so a downgrade needs an export or an empty volume',
+    ),
+  'truncated-aof': () =>
+    reason(
+      'cannot load its append-only file, which ends in the middle of a command',
+      'Set aof-load-truncated yes, so that the server drops the incomplete command and starts by itself',
+      { remedy: remedies.loadTruncated, at: atSetting('aof-load-truncated') },
+    ),
+  'damaged-aof': () =>
+    reason(
+      'cannot load its append-only file, which is damaged',
+      'Copy the file and repair it with redis-check-aof --fix, which drops everything after the damage, or restore it from a replica or a backup',
+    ),
+  'damaged-rdb': () =>
+    reason(
+      'cannot load its snapshot, which is damaged',
+      'Restore the file from a replica or a backup, and check whatever else writes to it',
+    ),
+  'damaged-nodes-conf': () =>
+    reason(
+      'cannot read its cluster-config-file, which is damaged',
+      'Correct whatever edits that file before the start; the log quotes the damaged line',
+    ),
+  'denied-data': () =>
+    reason(
+      'may not open the files in its data folder',
+      "Let the server's user own the volume, with runAsUser and fsGroup together",
+      {
+        remedy: remedies.runAsImageUser,
+        rest: "Let the server's user own the files, or run it as the user who does; fsGroup does not reach every kind of volume, nor files that a container creates later",
+      },
+    ),
+  'missing-module': () =>
+    reason(
+      'cannot load a module',
+      'Correct the path in loadmodule, or use an image that has the module',
+      { at: ['directive loadmodule', ...inConfig] },
+    ),
+  'missing-config': ({ detail }) =>
+    reason(
+      `does not find its configuration file ${detail}`,
+      `Mount the configuration at ${detail}, or correct that path in the command`,
+      { at: inEitherWorkload },
+    ),
+  'unresolved-host': () => reason(unresolvedHost, waitForName, atMonitor),
+  'refused-host-name': () =>
+    reason(
+      unresolvedHost,
+      'Set sentinel resolve-hostnames yes; if it is set, let the start script wait until the name resolves',
+      { ...atMonitor, remedy: remedies.resolveHostNames, rest: waitForName },
+    ),
+  'read-only-config': ({ detail }) =>
+    reason(
+      `cannot write to ${detail}, in which a Sentinel saves its state`,
+      "Start the Sentinel from a copy of the file that its user may write to; a ConfigMap's or Secret's file is always read-only",
+      { remedy: remedies.writableSentinelConf, at: ['sentinel-command', 'sentinel-workload'] },
+    ),
+  'duplicate-monitor': () =>
+    reason(
+      'finds sentinel monitor twice for one master in its configuration',
+      'Write each sentinel monitor line once: a start script that appends it must leave alone a file that has it, since the file outlives the container',
+      atMonitor,
+    ),
+  'empty-monitor': () =>
+    reason(
+      'has no host in sentinel monitor',
+      'Let the script that writes sentinel monitor wait until it has found the master, because the Sentinels may start before the servers',
+      { at: inSentinelScript },
+    ),
+  'config-after-option': ({ detail, directive, isSentinel }) =>
+    reason(`takes ${detail} for a further value of --${directive}`, configFileFirst, {
+      at: isSentinel
+        ? ['sentinel-command', 'sentinel-workload']
+        : [`directive ${directive}`, 'server-command', ...inWorkload],
+    }),
+  directive: ({ directive, isSentinel }) =>
+    reason(
+      `refuses the directive ${directive}`,
+      `Correct the name or the arguments of ${directive}, as the log says, or remove it if this version does not have it`,
+      {
+        at: [
+          `directive ${directive}`,
+          // A Sentinel may share its pod with a server.
+          ...(isSentinel || directive.startsWith('sentinel ')
+            ? (['sentinel-config', 'sentinel-workload'] as const)
+            : inConfig),
+        ],
+      },
+    ),
+};
 
 /** Why a server or Sentinel exited at its start; null when its lines have no known reason. */
 export function startRefusal(lines: readonly string[], isSentinel: boolean): LoggedReason | null {
-  const version = firstMatch(lines, newerFormat);
-  if (version !== undefined) {
-    const summary =
-      'Keep a server version that is at least that of the one which wrote the data; Redis cannot load the files of a newer RDB format, so a downgrade needs an export or an empty volume';
-    return {
-      text: `cannot load its data, which has the newer RDB format ${version}`,
-      advice: { summary, at: inWorkload },
-    };
-  }
-  if (lines.some((line) => /Unexpected end of file reading the append only file/.test(line))) {
-    return {
-      text: 'cannot load its append-only file, which ends in the middle of a command',
-      advice: {
-        summary:
-          'Set aof-load-truncated yes, so that the server drops the incomplete command and starts by itself',
-        remedy: remedies.loadTruncated,
-        at: atSetting('aof-load-truncated'),
-      },
-    };
-  }
-  if (lines.some((line) => /Bad file format reading the append only file/.test(line))) {
-    const summary =
-      'Copy the file and repair it with redis-check-aof --fix, which drops everything after the damage, or restore it from a replica or a backup';
-    return {
-      text: 'cannot load its append-only file, which is damaged',
-      advice: { summary, at: inWorkload },
-    };
-  }
-  if (lines.some((line) => deniedDataFile.test(line))) {
-    return {
-      text: 'may not open the files in its data folder',
-      advice: {
-        summary: "Let the server's user own the volume, with runAsUser and fsGroup together",
-        remedy: remedies.runAsImageUser,
-        at: inWorkload,
-      },
-    };
-  }
-  const path = firstMatch(lines, /can't open config file '([^']*)': No such file/);
-  if (path !== undefined) {
-    const summary = `Mount the configuration at ${path}, or correct that path in the command`;
-    return {
-      text: `does not find its configuration file ${path}`,
-      advice: { summary, at: inEitherWorkload },
-    };
-  }
-  if (lines.some((line) => line.includes(unresolvedHostText))) {
-    return {
-      text: 'cannot resolve a host name in its configuration',
-      advice: {
-        summary: 'Correct the host name, or let the start script wait until the name resolves',
-        at: atSentinelSetting('monitor'),
-      },
-    };
-  }
-  if (lines.some((line) => /Can't resolve instance hostname/.test(line))) {
-    return {
-      text: 'cannot resolve a host name in its configuration',
-      advice: {
-        summary:
-          'Set sentinel resolve-hostnames yes; if it is set, let the start script wait until the name resolves',
-        remedy: remedies.resolveHostNames,
-        at: atSentinelSetting('monitor'),
-      },
-    };
-  }
-  const unwritable = firstMatch(lines, /Sentinel config file (\S+) is not writable/);
-  if (unwritable !== undefined) {
-    return {
-      text: `cannot write to ${unwritable}, in which a Sentinel saves its state`,
-      advice: {
-        summary:
-          "Start the Sentinel from a copy of the file that its user may write to; a ConfigMap's or Secret's file is always read-only",
-        remedy: remedies.writableSentinelConf,
-        at: ['sentinel-command', 'sentinel-workload'],
-      },
-    };
-  }
-  if (lines.some((line) => /Duplicate master name/.test(line))) {
-    return {
-      text: 'finds sentinel monitor twice for one master in its configuration',
-      advice: {
-        summary:
-          'Write each sentinel monitor line once: a start script that appends it must leave alone a file that has it, since the file outlives the container',
-        at: atSentinelSetting('monitor'),
-      },
-    };
-  }
-  if (lines.some((line) => />>> 'sentinel monitor \S+ {2,}\d+ +\d+'/i.test(line))) {
-    return {
-      text: 'has no host in sentinel monitor',
-      advice: {
-        summary:
-          'Let the script that writes sentinel monitor wait until it has found the master, because the Sentinels may start before the servers',
-        at: inSentinelScript,
-      },
-    };
-  }
-  // config.c quotes the line that it refuses.
-  const directive = firstMatch(lines, /(?:^|# +)>>> '((?:sentinel )?[\w-]+)/i)?.toLowerCase();
-  if (directive === undefined) return null;
-  // server.c puts each value from the command line in double quotes.
-  const file = firstMatch(lines, />>> '(?!sentinel )[\w-]+ \S.* "(\/[^"]+)"'/);
-  if (file !== undefined) {
-    return {
-      text: `takes ${file} for a further value of --${directive}`,
-      advice: {
-        summary: configFileFirst,
-        at: isSentinel
-          ? ['sentinel-command', 'sentinel-workload']
-          : [`directive ${directive}`, 'server-command', ...inWorkload],
-      },
-    };
-  }
-  return {
-    text: `refuses the directive ${directive}`,
-    advice: {
-      summary: `Correct the name or the arguments of ${directive}, as the log says, or remove it if this version does not have it`,
-      at: [
-        `directive ${directive}`,
-        // A Sentinel may share its pod with a server.
-        ...(isSentinel || directive.startsWith('sentinel ')
-          ? (['sentinel-config', 'sentinel-workload'] as const)
-          : inConfig),
-      ],
-    },
-  };
+  const refusals = refusalsIn(lines.map(withoutPrefix));
+  const [first] = refusals;
+  const directive = refusals.find(({ id }) => id === 'directive')?.detail.toLowerCase() ?? '';
+  return first ? reasons[first.id]({ detail: first.detail, directive, isSentinel }) : null;
 }
 
 const needlessPassword = /without any password configured|no password is set/;
@@ -231,7 +209,7 @@ export function syncRefusal(lines: readonly string[]): LoggedReason | null {
       },
     };
   }
-  if (!hasLine(newerFormat)) return null;
+  if (!refusalsIn(lines).some(({ id }) => id === 'newer-format')) return null;
   return {
     text: 'cannot load the newer RDB format of its master',
     advice: {

@@ -19,6 +19,8 @@ export interface GeneralFix {
   /** One sentence without a final period. */
   readonly summary: string;
   readonly remedy?: Remedy | null;
+  /** What is left to try where the remedy is in force. Without it, no fix is known there. */
+  readonly rest?: string;
   /** An example to adapt, for a change that has no remedy. */
   readonly snippet?: Snippet | null;
 }

@@ -1,6 +1,8 @@
 import type { AnchoredPlace, DeclaredFacts, PlacesEvent } from '../../model/event/places.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
+import { hasChart, isShipped } from '../../model/plan.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
+import { hardenedLink } from '../../model/text/manual-link.ts';
 import type { Fix, Place } from '../../model/verdict/fix.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { podUidOf } from '../../topology/state.ts';
@@ -9,6 +11,7 @@ import { workloadsServingProbe } from '../applications/probes/serving-workloads.
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { hasPassword } from '../structure/auth.ts';
 import type { Advice, SuggestedFlag, Variant } from './advice.ts';
+import { isNoFix } from './gate.ts';
 import { type RecordedSetup, remedyOf, tailoredAdvice } from './tailor.ts';
 import { forLibraryInUse, type LibraryUser } from './timeout-advice.ts';
 
@@ -17,6 +20,8 @@ export interface FixContext extends RecordedSetup {
   readonly hasPassword: boolean;
   /** Null for plain replication, a single server, and a topology that is not known. */
   readonly topologyVariant: Exclude<Variant, 'withPassword' | 'withJobs'> | null;
+  /** The user wrote the servers' manifests, and no chart or operator makes them. */
+  readonly isHandWritten?: boolean;
   /** The load adds jobs to a queue. */
   readonly hasJobs: boolean;
   readonly places: readonly AnchoredPlace[];
@@ -39,6 +44,7 @@ export function fixContext(
 ): FixContext {
   const topology = run.topologyName === 'unknown' ? null : run.topology;
   const { places = [], servers = [], declared, upgraded } = setupAt(run, atUs) ?? {};
+  const { setup } = run.plan;
   const supporting = supportingWorkloads(run);
   return {
     hasPassword: hasPassword(run),
@@ -48,6 +54,11 @@ export function fixContext(
         : topology === topologyOf('sentinel')
           ? 'withSentinels'
           : null,
+    isHandWritten: servers.length > 0 && !isShipped(setup) && !hasChart(setup) && !setup.existing,
+    reported:
+      ofKind(run.events, 'server-settings').findLast(
+        ({ stage }) => (stage === 'upgraded') === !!upgraded,
+      )?.servers ?? [],
     hasJobs: hasJobs(run.plan.load.workload),
     places,
     servers,
@@ -86,21 +97,39 @@ function setupAt({ events }: RunIndex, atUs: number): PlacesEvent | undefined {
 
 const modeOfVariant = { inCluster: 'cluster', withSentinels: 'sentinel' } as const;
 
-/** The variant of the advice that fits the set-up, with its place. */
-export function fixOf(general: Advice, context: FixContext): Fix {
+export function variantOf(general: Advice, context: FixContext): Advice {
   const { hasPassword, hasJobs, topologyVariant } = context;
-  const advice =
+  return (
     (hasPassword && general.withPassword) ||
     (hasJobs && general.withJobs) ||
     (topologyVariant && general[topologyVariant]) ||
-    general;
+    general
+  );
+}
+
+/** Where no fix is known, the way out of a hand-written Sentinel or Cluster is a tested one. */
+export function withHardened(fix: Fix, { isHandWritten, topologyVariant }: FixContext): Fix {
+  if (!isNoFix(fix) || !isHandWritten || !topologyVariant) return fix;
+  const link = hardenedLink(modeOfVariant[topologyVariant]);
+  return {
+    ...fix,
+    summary: `${fix.summary}; you can compare with, or move to, the hardened set-up ${link}`,
+  };
+}
+
+/** The variant of the advice that fits the set-up, with its place. */
+export function fixOf(general: Advice, context: FixContext): Fix {
+  const [advice, { topologyVariant }] = [variantOf(general, context), context];
   const { ifGiven } = advice;
   const { summary } = ifGiven && context.given?.[ifGiven.flag] ? ifGiven : advice;
   const place = advice.place ?? placeOf(advice, context);
   const mode = topologyVariant ? modeOfVariant[topologyVariant] : 'single';
   const tuned = forLibraryInUse({ ...advice, summary }, context.libraryUsers ?? [], mode);
   const remedy = remedyOf(advice, context);
-  return { ...tailoredAdvice(tuned, context), ...(place && { place }), ...(remedy && { remedy }) };
+  const { fix, withheld } = tailoredAdvice(tuned, context);
+  // A remedy that is left beside a withheld fix is the advice's second one.
+  const own = withheld && remedy && advice.otherwise ? { summary: advice.otherwise.title } : fix;
+  return { ...withHardened(own, context), ...(place && { place }), ...(remedy && { remedy }) };
 }
 
 function onlyPlace(places: readonly Place[]): Place | null {

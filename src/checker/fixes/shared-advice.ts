@@ -58,6 +58,7 @@ export const persist: Advice = {
   summary:
     'Mount a volume that outlives the pod at the data directory, turn on appendonly or let the server save when it stops (no save "" or SHUTDOWN NOSAVE), and keep the files at the start',
   remedy: remedies.appendOnly,
+  rest: 'Look for what deletes or replaces the data files at the start, or changes dir',
   at: ['ephemeral-data-volume', 'appendonly-off', ...inWorkload],
   inVictim: true,
 };

@@ -6,6 +6,7 @@ import { summaryOf, withCautions } from '../../remedy/cautions.ts';
 import { dataServerOf, labelMap, sentinelOf } from '../../remedy/forms.ts';
 import { type Correction, namedFirst, type OwnSetup } from '../../remedy/remedy.ts';
 import type { Advice, GeneralFix } from './advice.ts';
+import { type RunFacts, type Withheld, whyWithheld, withheldSummary } from './gate.ts';
 
 /** The fix as the catalogue has it. */
 export function exampleFix({ summary, remedy, snippet }: GeneralFix): Fix {
@@ -13,33 +14,53 @@ export function exampleFix({ summary, remedy, snippet }: GeneralFix): Fix {
   return { summary, ...(example && { snippet: example }) };
 }
 
-/** The summary with the correction's caveat, and the example with the set-up's names. */
+export interface TailoredFix {
+  readonly fix: Fix;
+  /** Why `fix` has no change to make; null for a fix that passed the gate. */
+  readonly withheld: Withheld | null;
+}
+
+const exampleNote = '# an example: replace its names with those of your set-up';
+
+/**
+ * The fix of every output: the summary with the correction's caveat, and the example with the set-up's
+ * names, unless the gate withholds both.
+ */
 export function tailorFix(
   general: GeneralFix,
   setup: OwnSetup | null,
   correction: Correction | null,
-): Fix {
+  seen: RunFacts = {},
+): TailoredFix {
+  const withheld = whyWithheld({ ...seen, general, server: setup?.server, correction });
+  if (withheld) return { fix: { summary: withheldSummary(general, withheld) }, withheld };
   const { snippet } = exampleFix(general);
   const summary = summaryOf(general.summary, correction ?? {});
   const hasChange = !correction || correction.showsExample || correction.goals?.length;
-  if (!snippet || !hasChange) return { summary };
-  const text = replaceEach(snippet.text, setup ? ownNames(setup) : []);
-  return { summary, snippet: withCautions({ ...snippet, text }, correction ? [correction] : []) };
+  if (!snippet || !hasChange) return { fix: { summary }, withheld };
+  const names = ownNames(setup);
+  const own = replaceEach(snippet.text, names);
+  const isExample = names.some(([name, to]) => !to && !isPort(name) && own.includes(name));
+  const text = isExample ? `${exampleNote}\n${own}` : own;
+  const corrections = correction ? [correction] : [];
+  return { fix: { summary, snippet: withCautions({ ...snippet, text }, corrections) }, withheld };
 }
 
 /** What a run knows of the set-up; old runs recorded no servers. */
-export interface RecordedSetup extends Partial<Omit<OwnSetup, 'server'>> {
+export interface RecordedSetup extends Partial<Omit<OwnSetup, 'server'>>, RunFacts {
   readonly victimWorkloads: readonly string[];
 }
 
 /** The same for a run, which does not know which of several servers has the defect. */
-export function tailoredAdvice(advice: Advice, recorded: RecordedSetup): Omit<Fix, 'place'> {
-  const fixes = setupsFor(advice, recorded).map((setup) =>
-    tailorFix(advice, setup, advice.remedy?.write(setup) ?? null),
+export function tailoredAdvice(advice: Advice, recorded: RecordedSetup): TailoredFix {
+  const all = setupsFor(advice, recorded).map((setup) =>
+    tailorFix(advice, setup, advice.remedy?.write(setup) ?? null, recorded),
   );
+  const passed = all.filter(({ withheld }) => !withheld);
+  if (passed.length === 0 && all[0]) return all[0];
   // A fix that is right for one server only could be pasted into another.
-  const isAgreed = new Set(fixes.map((fix) => JSON.stringify(fix))).size === 1;
-  return (isAgreed && fixes[0]) || exampleFix(advice);
+  const isAgreed = new Set(all.map(({ fix }) => JSON.stringify(fix))).size === 1;
+  return (isAgreed && all[0]) || tailorFix(advice, null, null, recorded);
 }
 
 /** The advice's remedy, with the servers for which it has goals or a question. */
@@ -51,8 +72,9 @@ export function remedyOf(advice: Advice, recorded: RecordedSetup): Fix['remedy']
   const servers = namedFirst(remedy, setupsFor(advice, recorded), setupsFor(forAll, recorded))
     .filter(({ server }) => server.workload.name === (advice.workload ?? server.workload.name))
     .filter((setup) => {
-      const { goals = [], question } = remedy.write(setup) ?? {};
-      return goals.length > 0 || question !== undefined;
+      const correction = remedy.write(setup);
+      if (tailorFix(advice, setup, correction, recorded).withheld) return false;
+      return Boolean(correction?.goals?.length) || correction?.question !== undefined;
     })
     .map(({ server }) => ({ workload: server.workload.name, container: server.container }));
   // The failure answers only the doubts about its first remedy.
@@ -76,14 +98,14 @@ function setupsFor(advice: Advice, recorded: RecordedSetup): readonly OwnSetup[]
 type Replacement = readonly [example: string, own: string | null | undefined | false];
 
 /** The names of the example set-up, each with that of this one. */
-function ownNames(setup: OwnSetup): readonly Replacement[] {
-  const [data, sentinel] = [dataServerOf(setup), sentinelOf(setup)];
+function ownNames(setup: OwnSetup | null): readonly Replacement[] {
+  const [data, sentinel] = setup ? [dataServerOf(setup), sentinelOf(setup)] : [];
   const host = (server: ServerFacts | undefined, ordinal: number) =>
     server?.podDomain && `${server.workload.name}-${ordinal}.${server.podDomain.name}`;
   const ordinals = [0, 1, 2];
   return [
-    ['{ app: redis }', labelMap(setup.server)],
-    ['app: redis', labelMap(setup.server)],
+    ['{ app: redis }', setup && labelMap(setup.server)],
+    ['app: redis', setup && labelMap(setup.server)],
     ['$HOSTNAME.redis', data?.podDomain && `$HOSTNAME.${data.podDomain.name}`],
     ['mymaster', sentinel?.masterName],
     ['-h sentinel ', sentinel?.service && `-h ${sentinel.service} `],
@@ -99,6 +121,9 @@ function ownNames(setup: OwnSetup): readonly Replacement[] {
     ['pod/redis-1', data && `pod/${data.workload.name}-1`],
   ];
 }
+
+/** The default ports are right unless the manifests show others. */
+const isPort = (name: string) => name.endsWith('6379');
 
 function ownStart({ start, configPath }: ServerFacts): string | null {
   // The examples use "$@" for flags, and in a wrapper it is the whole command.

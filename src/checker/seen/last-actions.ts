@@ -20,6 +20,9 @@ const maxActions = 6;
 /** Parties that do the same within this time share a line. */
 const togetherUs = 3_000_000;
 
+/** A container that ends so was told to, by SHUTDOWN or a signal, and its own log has no reason. */
+const stoppedCodes: readonly number[] = [0, 137, 143];
+
 interface Action extends TimedLine {
   readonly topic: (typeof topics)[number];
   readonly who: string;
@@ -107,16 +110,20 @@ function actionsIn(
   const { pod, part } = event;
   const before = world.pods.get(pod.uid)?.pod;
   if (part !== 'redis' && part !== 'sentinel') return [];
-  const exits = exitsSince(before, pod).map(({ container, exitCode }) => ({
-    topic: 'exit' as const,
-    who: `${pod.name}/${container}`,
-    text: `exited with code ${exitCode}`,
-    quotes: ofKind(run.events, 'log-excerpt')
-      .filter(
-        ({ about, uid, atUs }) => about === 'other-exit' && uid === pod.uid && atUs === event.atUs,
-      )
-      .flatMap((log) => log.lines.map((line) => `${log.container}: ${withoutPrefix(line)}`)),
-  }));
+  const exits = exitsSince(before, pod).map(({ container, exitCode }) => {
+    const logs = ofKind(run.events, 'log-excerpt').filter(({ uid }) => uid === pod.uid);
+    const hasReason =
+      !stoppedCodes.includes(exitCode) &&
+      logs.some((one) => one.container === container && one.about !== 'other-exit');
+    return {
+      topic: 'exit' as const,
+      who: `${pod.name}/${container}`,
+      text: `exited with code ${exitCode}`,
+      quotes: logs
+        .filter(({ about, atUs }) => !hasReason && about === 'other-exit' && atUs === event.atUs)
+        .flatMap((log) => log.lines.map((line) => `${log.container}: ${withoutPrefix(line)}`)),
+    };
+  });
   if (before?.ready === pod.ready) return exits;
   const text = pod.ready ? 'became ready' : before ? 'became unready' : 'created, and not ready';
   return [...exits, { topic: 'readiness', who: pod.name, text }];
@@ -143,6 +150,7 @@ function stateText({ status, server, sentinel }: NodeView, { pods }: WorldState)
         : 'no usable answer';
   if (sentinel.tilt) return 'entered TILT mode';
   const texts = sentinel.masters.map(({ ip, flags }) => {
+    if (ip === '') return "had no address for its master's name";
     if (flags.includes('failover_in_progress')) return `began a failover of ${podAt(ip)}`;
     if (!flags.includes('s_down')) return `named ${podAt(ip)} as the master`;
     return `marked ${podAt(ip)} as down, ${flags.includes('o_down') ? 'with' : 'without'} a quorum`;

@@ -99,6 +99,7 @@ function missingKey({ container, index, setting, related }: Target): ClientProbl
       origin: entry,
       severity: 'error',
       message: `variable ${variable} reads key ${key}`,
+      summary: `Add the key ${key} to the Secret, or name a key that the Secret has`,
       // The name may hold a hash of the content.
       hint: `, which Secret ${name} does not have, so the container cannot start`,
     };
@@ -183,6 +184,9 @@ function brokenUrl({ container, defect, setting, isCertain }: Target): ClientPro
     origin: setting.origin,
     severity: isCertain ? 'error' : 'warning',
     message: `${setting.label} is no valid address: ${defect.text}`,
+    summary: setting.unexpanded
+      ? 'Define the variable in env before the entry that uses it'
+      : 'Percent-encode the password in the URL, as in %23 for #, or give the client its password apart from the URL',
     hint: setting.unexpanded ? '; only env[].value is expanded, from the variables before it' : '',
     // A password in a repository may be a sample, and an app may expand a variable itself.
     ...(!isOutOfOrder && { errorIfNew: true }),
@@ -256,6 +260,8 @@ function noPassword(target: Target): ClientProblem | null {
         ? 'error'
         : 'warning',
     message: `${setting.label} has no password, nor has a variable beside it`,
+    summary:
+      'Give the client the password, from the Secret and the key that the server reads; if it gets one elsewhere, suppress this rule',
     hint: `, but ${objectName(server.workload)} has one`,
     onlyIfNew: true,
   };

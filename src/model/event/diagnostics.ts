@@ -30,7 +30,14 @@ interface RepeatedErrorsEvent {
   readonly restarts: number;
   readonly logChars: number;
   /** The most frequent first. */
-  readonly errors: readonly { readonly text: string; readonly count: number }[];
+  readonly errors: readonly RepeatedLine[];
+}
+
+export interface RepeatedLine {
+  readonly text: string;
+  readonly count: number;
+  /** The line kept coming until the end of the log. */
+  readonly isOngoing?: true;
 }
 
 /** The decisive lines of a container's log, the oldest first, without secrets. */
@@ -38,9 +45,10 @@ interface LogExcerptEvent {
   readonly kind: 'log-excerpt';
   /**
    * `exit`: why it ended or is not ready. `sync`: failed syncs since the fault.
+   * `own-exit`: why it failed at the event's time, for a pod that may be gone by the end.
    * `other-exit`: its last lines when another container of the pod exited, at the event's time.
    */
-  readonly about: 'exit' | 'sync' | 'other-exit';
+  readonly about: 'exit' | 'sync' | 'own-exit' | 'other-exit';
   readonly pod: string;
   readonly uid: string;
   readonly container: string;

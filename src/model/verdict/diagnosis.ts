@@ -1,3 +1,4 @@
+import type { RepeatedLine } from '../event/diagnostics.ts';
 import type { PodEvent } from '../event/kube.ts';
 
 /** What Redis and Kubernetes themselves said during the start or after one fault. */
@@ -13,12 +14,11 @@ export interface Diagnosis {
 }
 
 /** An error line that one container logged again and again. */
-export interface RepeatedError {
+export interface RepeatedError extends RepeatedLine {
   readonly pod: string;
+  readonly container: string;
   readonly part: PodEvent['part'];
   readonly workload: string;
-  readonly text: string;
-  readonly count: number;
 }
 
 export interface ContainerExit {

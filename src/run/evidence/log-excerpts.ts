@@ -52,6 +52,21 @@ export function troubledPods(world: WorldState): readonly PodState[] {
 /** What the kubelet answers instead of a log when it has removed the container. */
 const removedInstance = /^unable to retrieve container logs/;
 
+/**
+ * The log of the instance that ended last. That is the present instance, unless the container was
+ * just restarted. The kubelet often has no log of the one before, because it keeps only one.
+ */
+export function endedInstanceLog(
+  { state, restarts }: ContainerState,
+  present = '',
+  previous = '',
+): string | undefined {
+  const wasRestarted = state === 'running' && restarts > 0;
+  return (wasRestarted ? [previous, present] : [present, previous]).find(
+    (one) => one.trim() !== '' && !removedInstance.test(one),
+  );
+}
+
 /** Of each container in trouble, the decisive lines of the instance that ended last. */
 export function exitExcerpts(
   { recorder: { world }, redact }: ExcerptContext,
@@ -61,10 +76,9 @@ export function exitExcerpts(
   return [...pods.values()].flatMap((pod) =>
     pod.containers.flatMap((container) => {
       if (!world.pods.has(pod.uid) || !isTroubled(world, pod, container)) return [];
-      const wasRestarted = container.state === 'running' && container.restarts > 0;
-      const text = [wasRestarted, !wasRestarted]
-        .map((previous) => containerLogText(logs, pod.uid, container.name, previous) ?? '')
-        .find((one) => one.trim() !== '' && !removedInstance.test(one));
+      const logOf = (previous: boolean) =>
+        containerLogText(logs, pod.uid, container.name, previous);
+      const text = endedInstanceLog(container, logOf(false), logOf(true));
       if (text === undefined) return [];
       return excerpt('exit', pod, container.name, exitLines(redact(withoutColours(text))));
     }),

@@ -1,40 +1,73 @@
-import { lastLines, withoutColours } from '../../expectations/log-lines.ts';
+import { exitLines, lastLines, withoutColours } from '../../expectations/log-lines.ts';
 import { exitsSince, type PodState } from '../../model/kube/pod.ts';
 import type { RunContext } from '../context.ts';
+import { endedInstanceLog } from '../evidence/log-excerpts.ts';
 
 export interface ExitLogContext extends Pick<RunContext, 'signal' | 'redact'> {
   readonly provider: Pick<RunContext['provider'], 'logs'>;
   readonly recorder: Pick<RunContext['recorder'], 'subscribe' | 'record'>;
+  readonly folder: Pick<RunContext['folder'], 'write'>;
 }
 
 /** A log that takes longer would show what came after the exit. */
 const readMs = 5000;
 
 /**
- * When a container in a server's pod exits, records what the others logged last: a sidecar may have
- * asked for the exit. The container's own log stays as it is, and is read with the other evidence.
+ * Reads the log of each container that fails, because Kubernetes deletes it with the pod, and saves it
+ * as logs/POD.CONTAINER.exited.log once the pod is gone. In a server's pod it also records what the
+ * other containers logged last: a sidecar may have asked for the exit.
  */
-export function watchExitLogs({ provider, recorder, redact, signal }: ExitLogContext): Disposable {
+export function watchExitLogs(context: ExitLogContext): Disposable {
+  const { provider, recorder, redact, folder, signal } = context;
   const closing = new AbortController();
   const pods = new Map<string, PodState>();
-  const read = async ({ name, uid }: PodState, container: string, exitUs: number) => {
+  /** The last failed instance's log, by the pod's uid and the file's name. */
+  const unsaved = new Map<string, Map<string, string>>();
+  const saveIfGone = (uid: string) => {
+    if (pods.has(uid)) return;
+    try {
+      for (const [name, log] of unsaved.get(uid) ?? []) folder.write(name, redact(log));
+    } catch {} // a full disk ends the run by itself
+    unsaved.delete(uid);
+  };
+  const read = async (pod: PodState, container: string, exitUs: number, isOwn: boolean) => {
+    const { name, uid } = pod;
     const deadline = AbortSignal.any([signal, closing.signal, AbortSignal.timeout(readMs)]);
-    const log = await provider.logs(name, container, { previous: false }, deadline).catch(() => '');
-    const lines = lastLines(redact(withoutColours(log)));
-    if (lines.length === 0 || deadline.aborted) return;
-    recorder.record(
-      { kind: 'log-excerpt', about: 'other-exit', pod: name, uid, container, lines },
-      exitUs,
-    );
+    const logOf = (previous: boolean) =>
+      provider.logs(name, container, { previous }, deadline).catch(() => '');
+    const state = pod.containers.find((one) => one.name === container);
+    const log =
+      isOwn && state
+        ? endedInstanceLog(state, ...(await Promise.all([logOf(false), logOf(true)])))
+        : await logOf(false);
+    if (!log || deadline.aborted) return;
+    const lines = (isOwn ? exitLines : lastLines)(redact(withoutColours(log)));
+    const about = isOwn ? 'own-exit' : 'other-exit';
+    if (lines.length > 0)
+      recorder.record({ kind: 'log-excerpt', about, pod: name, uid, container, lines }, exitUs);
+    if (!isOwn) return;
+    const file = `logs/${name}.${container}.exited.log`;
+    unsaved.set(uid, (unsaved.get(uid) ?? new Map<string, string>()).set(file, log));
+    saveIfGone(uid);
   };
   const unsubscribe = recorder.subscribe((event) => {
-    if (event.kind !== 'pod' || (event.part !== 'redis' && event.part !== 'sentinel')) return;
-    const { pod, atUs } = event;
-    const exited = exitsSince(pods.get(pod.uid), pod).map(({ container }) => container);
+    if (event.kind === 'pod-gone') {
+      pods.delete(event.uid);
+      saveIfGone(event.uid);
+    }
+    if (event.kind !== 'pod' || event.part === 'observer') return;
+    const { pod, part, atUs } = event;
+    const exits = exitsSince(pods.get(pod.uid), pod);
     pods.set(pod.uid, pod);
-    if (exited.length === 0 || pod.terminating) return;
-    for (const { name, state } of pod.containers)
-      if (state === 'running' && !exited.includes(name)) void read(pod, name, atUs);
+    if (exits.length === 0) return;
+    // A Job that gives up deletes its pod at once, whereas any other exit is then the deletion's.
+    if (pod.terminating && pod.owner?.kind !== 'Job') return;
+    const isServer = part === 'redis' || part === 'sentinel';
+    for (const { name, state } of pod.containers) {
+      const exit = exits.find(({ container }) => container === name);
+      if (exit ? exit.exitCode !== 0 : isServer && state === 'running')
+        void read(pod, name, atUs, exit !== undefined);
+    }
   });
   return {
     [Symbol.dispose]() {

@@ -1,4 +1,5 @@
 import { type FatalRefusal, fatalRefusal } from '../../expectations/never-starts.ts';
+import { podState } from '../../kube/pod-state.ts';
 import { containersIn, keepsRunning } from '../../kube/resolved/containers.ts';
 import { claimOf, type Mount, mountsOf } from '../../kube/resolved/mounts.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -42,13 +43,17 @@ export function watchRefusedStarts(context: RefusalContext): Disposable {
     const log = await provider.logs(pod.name, container, { previous }, signal).catch(() => '');
     const refusal = fatalRefusal(log);
     if (refusal === null || signal.aborted) return;
+    const pods = await provider.list('Pod', null, signal).catch(() => []);
+    const own = pods.find(({ metadata }) => metadata.uid === pod.uid);
+    const now = own && podState(own).containers.find(({ name }) => name === container);
+    // A restart may have overtaken the request, which then got the log of a later instance.
+    if (!own || !now || now.restarts !== number + Number(previous) || signal.aborted) return;
+    if (previous && now.state === 'waiting' && provider.name !== 'embedded') return;
     refusals.set(keyOf(number), refusal);
     // The logs of two instances may arrive in either order.
     for (const other of [number - 1, number + 1]) {
       if (refusals.get(keyOf(other))?.text !== refusal.text) continue;
-      const pods = await provider.list('Pod', null, signal).catch(() => []);
-      const own = pods.find(({ metadata }) => metadata.name === pod.name);
-      if (!own || mayInputChange(own, container, pods) || signal.aborted) return;
+      if (mayInputChange(own, container, pods)) return;
       recorder.record({
         kind: 'refused-start',
         pod: pod.name,

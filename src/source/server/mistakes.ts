@@ -123,11 +123,15 @@ export function isConfigReadOnly({ container, settings: { file } }: Server): boo
   return file?.startsWith('/') === true && mountAt(container, file)?.readOnly === true;
 }
 
-/** Whether the start may ask another pod who the master is. */
-export function asksPeers({ beforeStart }: Server): boolean {
-  return /-cli\b|_CLI\b|\b(nc|socat|curl|wget|kubectl)\b|\/dev\/tcp|get-master-addr/.test(
-    beforeStart.text,
-  );
+/** A client of another kind, whose question the text does not show. */
+const otherClient = /_CLI\b|\b(nc|socat|curl|wget|kubectl)\b|\/dev\/tcp|get-master-addr/;
+/** The commands of Redis that tell a role. An argument that a function passes on may be any of them. */
+const roleCommand =
+  /(?<![\w./$-]|-h\s)(role|info|sentinel\W+(master|primar|slaves|replicas))|-cli\b.*\$\{?[@*]/i;
+
+/** Whether the start may ask another pod who the master is. A PING only waits for that pod. */
+export function asksPeers({ beforeStart: { text } }: Server): boolean {
+  return otherClient.test(text) || (/-cli\b/.test(text) && roleCommand.test(text));
 }
 
 export const meetsPeers = /\bcluster\W+meet\b/i;

@@ -213,6 +213,15 @@ cases('client-password-wrong', redis('--requirepass sesame'), [
   [{ PW: 'sesame', REDIS_URL: 'redis://:$(PW)@kv:6379' }, null],
 ]);
 
+test.each([
+  [{ REDIS_URL: 'redis://:a#b@kv:6379' }, /^Percent-encode/],
+  [{ REDIS_URL: 'redis://:$(PW)@kv:6379', PW: 'first' }, /^Define the variable/],
+  [sending(key('redis-password')), /^Add the key redis-password/],
+  [sending(key('db')), /^Read the Secret and the key/],
+])('the fix for %j answers that very mistake', (env, advice) => {
+  expect(findingsOf(env, withSecret)[0].fix.summary).toMatch(advice);
+});
+
 test('a client without a password gets a warning from the change that leaves it so', () => {
   const [bare, locked] = [{ REDIS_HOST: 'kv' }, redis('--requirepass sesame')];
   const withPassword = { ...bare, REDIS_PASSWORD: 'sesame' };

@@ -370,8 +370,11 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
     wrong: [
       watched(),
       { ...watched(), script: ['ask() { redis-cli -p 26379 sentinel masters; }', start] },
+      { ...watched(), script: ['until redis-cli -h sentinel ping; do sleep 1; done', start] },
     ],
     right: [
+      { ...watched(), script: ['other=$(redis-cli -h redis-1.redis role)', start] },
+      { ...watched(), script: ['ask() { redis-cli -p 26379 "$@"; }', 'ask $QUESTION', start] },
       {
         ...watched(),
         script: ['ask() { redis-cli -p 26379 sentinel masters; }', 'master=$(ask)', start],

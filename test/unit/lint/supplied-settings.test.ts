@@ -62,6 +62,12 @@ describe('a variable', () => {
     expect(linted(variable(value))[0]?.message).toContain('maxmemory from the variable TUNING');
   });
 
+  test("is not judged by lint if the image's entry point may read it", () => {
+    const script = ['exec docker-entrypoint.sh redis-server /conf/redis.conf'];
+    expect(linted({ ...variable(flags), script })).toEqual([]);
+    expect(linted({ ...variable(flags), script: [start] })).toHaveLength(1);
+  });
+
   test('that nothing reads is named although the file has another value', () => {
     const parts = { ...variable(flags), conf: ['maxmemory 1kb'] };
     expect(missed(parts, { maxmemory: '1024' })).toEqual(['TUNING: maxmemory']);

@@ -122,6 +122,7 @@ export const dataLossCauses = [
     fix: {
       summary: 'Set replica-read-only yes, and route the app to the master',
       remedy: remedies.readOnlyReplicas,
+      rest: 'Route the app to the master, and look for a CONFIG SET that makes replicas writable',
       at: atSetting('replica-read-only'),
     },
   },
@@ -165,6 +166,7 @@ export const dataLossCauses = [
       summary:
         'Start the server with exec, so that it receives SIGTERM, and check its log for a failed shutdown',
       remedy: remedies.execServer,
+      rest: "Check the server's log for a failed shutdown, and the preStop hook for a wait that outlasts the grace period",
       at: inScript,
       inVictim: true,
     },

@@ -75,6 +75,7 @@ export const diskCauses = [
     fix: {
       summary: 'Set no-appendfsync-on-rewrite no; writes may then be slower during a rewrite',
       remedy: remedies.syncDuringRewrite,
+      rest: 'Remove whatever turns no-appendfsync-on-rewrite on while the server runs',
       at: atSetting('no-appendfsync-on-rewrite'),
       inVictim: true,
     },

@@ -43,18 +43,11 @@ const pauseWrites = `${pauseFirst}; if a preStop hook already sends that pause, 
 
 const inHook = ['server-pre-stop-hook', ...inWorkload] as const;
 
-/** A run cannot tell what a script does with the answer, only that it started a master. */
-function ofStart({ topologyVariant, servers = [] }: CauseContext): Advice | null {
-  if (topologyVariant !== 'withSentinels') {
-    const summary =
-      'Let a former master wait at its start until a replica has taken over, and then follow that one';
-    return { ...askAtStart, summary, remedy: null };
-  }
+/** Without Sentinels there is nobody to ask. */
+function ofStart({ topologyVariant }: CauseContext): Advice | null {
   const summary =
-    "The pod asks its peers already, so let it wait for the failover while the Sentinels name this pod or do not answer, in the server's own container; an init container does not run again after a crash";
-  return servers.some(({ kind, script }) => kind === 'data' && script?.asksPeers)
-    ? { ...askAtStart, summary }
-    : null;
+    'Let a former master wait at its start until a replica has taken over, and then follow that one';
+  return topologyVariant === 'withSentinels' ? null : { ...askAtStart, summary, remedy: null };
 }
 
 /** Only what the run did not see in place. */
@@ -161,6 +154,7 @@ export const writeLossCauses = [
       summary:
         'Route clients through an address that follows the failover, and let a master without replicas refuse writes',
       remedy: remedies.fence,
+      rest: 'Route clients through an address that follows the failover',
       at: inWorkload,
     },
     narrow: (context, fix) => withoutSurge(context) ?? ofTwoMasters(context, fix),

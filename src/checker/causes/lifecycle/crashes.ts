@@ -139,6 +139,7 @@ export const crashCauses = [
       summary:
         'Look for a failing liveness probe or postStart hook, and make sure that the start script ends with exec of the server, with daemonize no',
       remedy: remedies.execServer,
+      rest: 'Look for a failing liveness probe or postStart hook, and for daemonize yes',
       at: inWorkload,
     },
     narrow: byStoppers(

@@ -105,6 +105,7 @@ export const formingCauses = [
     fix: {
       summary: 'Give the servers a password (requirepass), or set protected-mode no',
       remedy: remedies.samePassword,
+      rest: 'Let requirepass reach every server, or set protected-mode no',
       at: atSetting('protected-mode'),
     },
   },

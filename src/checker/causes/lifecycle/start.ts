@@ -92,6 +92,7 @@ export const startCauses = [
     fix: {
       summary: "Make sure that the volume has free space and is writable by the server's user",
       remedy: remedies.ownVolume,
+      rest: "Make sure that the volume has free space, and that the server's user owns its files",
       at: inWorkload,
     },
   },

@@ -158,6 +158,7 @@ export const addressCauses = [
     fix: {
       summary: 'Check cluster-announce-ip, cluster-announce-port and cluster-announce-hostname',
       remedy: remedies.announcePodIp,
+      rest: 'Check cluster-announce-port and cluster-announce-hostname',
       // The evidence does not say which of the three is wrong.
       at: inWorkload,
     },

@@ -73,6 +73,7 @@ export const membershipCauses = [
       summary:
         'Keep nodes.conf and the data on a volume that outlives the pod, and assign slots only when the cluster is first created',
       remedy: remedies.keepNodesConf,
+      rest: 'Assign slots only when the cluster is first created, and do not delete nodes.conf at the start',
       at: ['ephemeral-data-volume', ...inWorkload],
       inVictim: true,
     },
@@ -89,6 +90,7 @@ export const membershipCauses = [
       summary:
         'Put cluster-config-file on the data volume, under a name that does not change with the pod',
       remedy: remedies.keepNodesConf,
+      rest: 'Give cluster-config-file a name that does not change with the pod, and do not delete that file at the start',
       at: ['ephemeral-nodes-conf', ...inWorkload],
       inVictim: true,
     },
@@ -103,6 +105,7 @@ export const membershipCauses = [
       summary:
         'Put cluster-config-file on a volume that outlives the pod, under a name that does not change with the pod, and do not delete it at the start',
       remedy: remedies.keepNodesConf,
+      rest: 'Give cluster-config-file a name that does not change with the pod, and do not delete that file at the start',
       at: ['ephemeral-nodes-conf', 'ephemeral-data-volume', ...inWorkload],
       inVictim: true,
     },

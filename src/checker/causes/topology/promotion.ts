@@ -76,6 +76,7 @@ export const promotionCauses = [
       summary:
         'Lower the quorum if it needs every Sentinel (with three, set it to 2); if fewer than three pods run a Sentinel, add more',
       remedy: remedies.quorumOfTwo,
+      rest: 'Run the Sentinels in enough pods that a majority outlives the fault',
       at: atSentinelSetting('monitor'),
     },
     narrow: ({ fault }) => (fault?.traits?.joint ? keepMajority : null),

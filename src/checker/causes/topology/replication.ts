@@ -2,13 +2,20 @@ import { redisConf, shell } from '../../../model/verdict/fix.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import { authorityOf } from '../../../redis/address.ts';
 import * as remedies from '../../../remedy/remedies.ts';
+import { isName } from '../../../topology/host.ts';
 import type { WorldState } from '../../../topology/state.ts';
 import { type Link, linksOf } from '../../diagnostics/links.ts';
 import { isConnectFailure, syncRefusal } from '../../diagnostics/server-log.ts';
-import { type Advice, atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
-import { addReplica } from '../../fixes/shared-advice.ts';
+import {
+  type Advice,
+  atSentinelSetting,
+  atSetting,
+  inScript,
+  inWorkload,
+} from '../../fixes/advice.ts';
+import { addReplica, useHostNames } from '../../fixes/shared-advice.ts';
 import { anySymptom, type Cause, checksOfService, has, symptomsOfKind } from '../cause.ts';
-import type { CauseContext } from '../context.ts';
+import { type CauseContext, masterPeriods } from '../context.ts';
 
 const checks = ['replication-restored'] as const;
 const checksOfLink = [...checks, 'topology-converged'] as const;
@@ -87,6 +94,8 @@ const correctMasterAddress: Advice = {
   at: ['setting replicaof', ...inWorkload],
 };
 
+const readReplicaLog = "Correct what the replica's log names as the reason why the sync fails";
+
 const unreplicated = ['lonely-slots', 'lonely-master', 'no-replicas'] as const;
 
 const followMasterByName: Advice = {
@@ -108,6 +117,27 @@ const followMasterByName: Advice = {
   },
 };
 
+function nameInMonitor(name?: string): string {
+  return `Give sentinel monitor, and any replicaof, the host name that the master's pod announces${name ? ` (${name})` : ''} in exactly that spelling, and no address that a script looks up`;
+}
+
+/** If every server announces a host name, the second name comes from the Sentinels' side. */
+function monitorAnnouncedName({ reported = [], servers = [] }: CauseContext): Advice | null {
+  const data = reported.filter(({ role }) => role !== 'sentinel');
+  const nameOf = (one?: (typeof data)[number]) => one?.settings['replica-announce-ip'] ?? '';
+  if (data.length === 0 || !data.every((one) => nameOf(one) !== '' && isName(nameOf(one))))
+    return null;
+  const lacksLines = servers.some(
+    ({ kind, settings, hidesSettings }) =>
+      kind === 'sentinel' && !hidesSettings && !settings['sentinel announce-hostnames'],
+  );
+  const advice = {
+    summary: nameInMonitor(nameOf(data.find(({ role }) => role === 'master'))),
+    at: atSentinelSetting('monitor'),
+  };
+  return lacksLines ? { ...useHostNames, rest: advice.summary } : advice;
+}
+
 /** Replicas that are missing or do not replicate. */
 export const replicationCauses = [
   {
@@ -124,15 +154,24 @@ export const replicationCauses = [
       summary:
         "Set replica-announce-ip to the pod's host name, spelled as in sentinel monitor, so that it has only one name",
       remedy: remedies.announceHostName,
+      rest: nameInMonitor(),
       at: ['setting replica-announce-ip', ...inScript],
     },
-    narrow: ({ violations }, fix) =>
-      violations.some(
-        (one) =>
-          one.kind === 'listed-twice' && one.addresses.some((name) => name.includes('.svc.')),
+    seen: ({ violations }) =>
+      symptomsOfKind(violations, 'listed-twice')
+        .slice(0, 1)
+        .map(({ sentinel, pod, addresses }) => ({
+          kind: 'address',
+          summary: `${sentinel} lists ${pod} under these names`,
+          lines: addresses,
+        })),
+    narrow: (context, fix) =>
+      monitorAnnouncedName(context) ??
+      (symptomsOfKind(context.violations, 'listed-twice').some(({ addresses }) =>
+        addresses.some((name) => name.includes('.svc.')),
       )
         ? { ...fix, remedy: remedies.announceFullName }
-        : null,
+        : null),
   },
   {
     id: 'replica-of-itself',
@@ -195,6 +234,7 @@ export const replicationCauses = [
     fix: {
       summary: 'Reuse or close connections in the app, or raise maxclients',
       remedy: remedies.moreClients,
+      rest: 'Reuse or close connections in the app',
       at: atSetting('maxclients'),
     },
   },
@@ -234,13 +274,14 @@ export const replicationCauses = [
         ? null
         : "read the replica's log for its master's reply",
     fix: {
-      summary: "Correct what the replica's log names as the reason why the sync fails",
+      summary: readReplicaLog,
       snippet: shell('# in the report folder', "grep -riE 'master|sync' logs"),
       at: inWorkload,
       withPassword: {
         summary:
           "Set masterauth on every server to the password of requirepass; if you have done so already, the replica's log says why the sync fails",
         remedy: remedies.samePassword,
+        rest: readReplicaLog,
         at: ['requirepass-without-masterauth', ...inWorkload],
       },
     },
@@ -278,12 +319,17 @@ export const replicationCauses = [
   {
     id: 'old-master-not-demoted',
     checks: [...checks, 'single-master'],
-    shownBy: 'There are more masters at the end of the fault than before it',
+    shownBy:
+      'A replica was promoted, and there are more masters at the end of the fault than before it',
     explanation:
       'Split brain: the old master is not a replica of the new one, so both accept writes, and those of one are lost when it becomes a replica',
     matches: (symptoms, { violations }) =>
       has([...symptoms, ...violations], 'too-many-masters') &&
       !has(symptoms, 'wrote-to-old-master'),
+    doubt: (context) =>
+      context.events && !masterPeriods(context).some(({ followed }) => followed)
+        ? 'read the logs of the masters and of whatever should choose one, because the run saw no promotion'
+        : null,
     fix: {
       summary:
         'The start script must ask who the master is now, instead of always starting as master',

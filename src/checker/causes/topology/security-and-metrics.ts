@@ -59,6 +59,7 @@ export const securityAndMetricsCauses = [
       withPassword: {
         summary: "Give the exporter the servers' password, and check the address that it is given",
         remedy: remedies.exporterPassword,
+        rest: 'Check the address and the password that the exporter is given',
         at: ['exporter', ...inWorkload],
       },
     },

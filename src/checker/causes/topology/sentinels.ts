@@ -13,7 +13,9 @@ import {
 import { routeBySentinels, useHostNames } from '../../fixes/shared-advice.ts';
 import * as snippets from '../../fixes/snippets.ts';
 import { anySymptom, type Cause, has, symptomsOfKind } from '../cause.ts';
-import type { CauseContext } from '../context.ts';
+import { type CauseContext, isUnreached } from '../context.ts';
+
+const checkMonitor = 'Check the address in sentinel monitor';
 
 const waitForLiveMaster: Advice = {
   summary:
@@ -79,6 +81,7 @@ export const sentinelCauses = [
       summary:
         'Run at least as many Sentinels as the quorum, and let each announce an address that the others can reach',
       remedy: remedies.quorumOfTwo,
+      rest: 'Let all Sentinels monitor the same server, through which they find each other, and announce addresses that the others can reach',
       at: sentinelWorkload,
     },
   },
@@ -90,31 +93,30 @@ export const sentinelCauses = [
     matches: (_, { world, hasPassword }) =>
       [...world.sentinels.values()]
         .flatMap(({ sentinel }) => sentinel?.masters ?? [])
-        .some(({ flags }) => flags.includes('s_down') || flags.includes('disconnected')) &&
+        .some(isUnreached) &&
       (!hasPassword || 'The servers require a password'),
     seen: (context) => {
-      const summary = portMismatch(context);
+      const summary = wrongMonitor(context)?.seen;
       return summary ? [{ kind: 'address', summary, lines: [] }] : [];
     },
-    narrow: (context) =>
-      portMismatch(context)
-        ? {
-            summary: 'Give sentinel monitor the port on which the servers answer',
-            at: atSentinelSetting('monitor'),
-          }
-        : null,
+    narrow: (context) => {
+      const summary = wrongMonitor(context)?.fix;
+      return summary ? { summary, at: atSentinelSetting('monitor') } : null;
+    },
     doubt: (context) =>
-      portMismatch(context)
+      wrongMonitor(context)
         ? null
         : "send PING from a Sentinel's pod, with the address and password of its configuration",
     fix: {
-      summary: 'Check the address in sentinel monitor',
+      summary: checkMonitor,
       remedy: remedies.sentinelHostNames,
+      rest: checkMonitor,
       at: atSentinelSetting('monitor'),
       withPassword: {
         summary:
           "Give the Sentinels the servers' password with sentinel auth-pass, and check the address in sentinel monitor",
         remedy: remedies.sentinelPassword,
+        rest: `${checkMonitor}, and the password in sentinel auth-pass`,
         at: atSentinelSetting('monitor'),
       },
     },
@@ -285,14 +287,27 @@ function inNamedService(
   return found ? { ...fix, place: found.place } : null;
 }
 
-function portMismatch({ world }: CauseContext): string | null {
+/** What is wrong with a monitored address, if the servers' own addresses show that. */
+function wrongMonitor({ world, servers = [] }: CauseContext): { seen: string; fix: string } | null {
   const ports = [...world.views.values()].flatMap(({ server, address }) =>
     server ? Number(address?.split(':').at(-1)) : [],
   );
-  const [master] = [...world.sentinels.values()]
+  const lost = [...world.sentinels.values()]
     .flatMap(({ sentinel }) => sentinel?.masters ?? [])
-    .filter(({ flags, port }) => flags.includes('disconnected') && !ports.includes(port));
-  return master && ports[0]
-    ? `the Sentinels cannot connect to ${master.ip}:${master.port}, and the servers answer on port ${ports[0]}`
-    : null;
+    .filter(({ flags }) => flags.includes('disconnected'));
+  const master = lost.find(({ port }) => !ports.includes(port));
+  if (master && ports[0])
+    return {
+      seen: `the Sentinels cannot connect to ${master.ip}:${master.port}, and the servers answer on port ${ports[0]}`,
+      fix: 'Give sentinel monitor the port on which the servers answer',
+    };
+  // A Sentinel has no address for a name that it has never resolved.
+  if (!lost.some(({ ip }) => ip === '')) return null;
+  const name = servers.flatMap(({ script }) => script?.monitor?.[1] ?? [])[0] ?? 'the host';
+  const data = servers.find(({ kind, podDomain }) => kind === 'data' && podDomain?.isHeadless);
+  const example = data ? `, such as ${data.workload.name}-0.${data.podDomain?.name}` : '';
+  return {
+    seen: `the Sentinels cannot resolve ${name} in sentinel monitor`,
+    fix: `Give sentinel monitor a name that leads to the first master's pod${example}`,
+  };
 }

@@ -15,7 +15,7 @@ import {
 import { ofKind } from '../../run-index.ts';
 import { crashed } from '../../structure/pod-trouble.ts';
 import { type Cause, checksOfSentinels, checksOfService, has } from '../cause.ts';
-import type { CauseContext } from '../context.ts';
+import { type CauseContext, masterPeriods } from '../context.ts';
 import { writeChecks } from '../data/data-loss.ts';
 
 /** The pods whose Sentinels have not started, if an election cannot do without them. */
@@ -39,55 +39,32 @@ function missingVoters({ world, before, events = [] }: CauseContext): readonly s
   return lacking > 0 && waiting.length >= lacking ? waiting.map(({ name }) => name) : [];
 }
 
-/** A restarted server that took the master's role from another pod, and had not synced since its start. */
-interface UnsyncedMaster {
-  readonly pod: string;
-  readonly wasReplica: boolean;
-  /** The state just before. */
-  readonly world: WorldState;
-}
-
-function unsyncedMasters({ before, events = [] }: CauseContext): readonly UnsyncedMaster[] {
-  if (!before || before.sentinels.size === 0) return [];
-  const hasData = new Set([...before.views.values()].map(({ server }) => server?.runId));
-  const replicas = new Set<string>();
-  const found: UnsyncedMaster[] = [];
-  let [world, master] = [before, runningMaster(before)];
-  for (const event of events) {
-    if (event.kind === 'view' && event.view.server) {
-      const { pod } = event.view;
-      const { runId, replication } = event.view.server;
-      const isMaster = replication.role === 'master';
-      if (isMaster && pod !== master && !hasData.has(runId))
-        found.push({ pod, wasReplica: replicas.has(runId), world });
-      if (isMaster || replication.masterLink === 'up') hasData.add(runId);
-      if (isMaster) master = pod;
-      else replicas.add(runId);
-    }
-    world = advance(world, event);
-  }
-  return found;
-}
-
 /** The master's pod, which may be terminating, as during a handover. */
 function runningMaster({ views }: WorldState): string | undefined {
   return [...views.values()].find(({ server }) => server?.replication.role === 'master')?.pod;
 }
 
 export function bootstrapBesideSurvivor(context: CauseContext): string | false {
-  for (const { pod, wasReplica, world } of unsyncedMasters(context)) {
+  const { before, events = [] } = context;
+  if (!before || before.sentinels.size === 0) return false;
+  const all = masterPeriods(context);
+  for (const [at, { server, followed, fromUs: startUs }] of all.entries()) {
+    const { pod } = server;
+    const isFirstRole = followed === null && server.startUs === startUs;
+    if (!isFirstRole || startUs < 0 || all[at - 1]?.server.pod === pod) continue;
+    const world = events.filter(({ atUs }) => atUs < startUs).reduce(advance, before);
     const isReady = (id: string): boolean => world.pods.get(podUidOf(id))?.pod.ready === true;
     const survivor = [...world.views.values()].find(
       ({ uid, server }) =>
         server?.replication.role === 'slave' &&
         !isReady(uid) &&
-        context.before?.views.get(uid)?.server?.runId === server.runId,
+        before.views.get(uid)?.server?.runId === server.runId,
     );
     // With the Sentinel of a ready pod to ask, readiness hid nothing.
     const isHidden = ![...world.sentinels.values()].some(
       (one) => one.sentinel && one.pod !== pod && isReady(one.uid),
     );
-    if (survivor && isHidden && !wasReplica)
+    if (survivor && isHidden)
       return `${pod} started as a master while ${survivor.pod} was not ready`;
   }
   return false;

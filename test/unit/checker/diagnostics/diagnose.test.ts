@@ -58,6 +58,13 @@ describe('containers that exited after a fault', () => {
     expect(exited([pod(1, killed(3))], [pod(1, killed(3)), done])).toEqual([]);
   });
 
+  test('a pod that failed and is gone counts, and one that ended well does not', () => {
+    const gone = { kind: 'pod-gone', name: 'redis-1', uid: podState(1, '').uid } as const;
+    const ended = (exitCode) => pod(1, { state: 'terminated', exitCode, ready: false }, 'other');
+    expect(exited([], [ended(126), gone])).toEqual(['redis-1']);
+    expect(exited([], [ended(0), gone])).toEqual([]);
+  });
+
   test('in an existing set-up another workload counts only if it worked before', () => {
     const broken = pod(1, { ...killed(9), ready: false, state: 'waiting' }, 'other');
     expect(exited([broken], [broken], { existing: true })).toEqual([]);

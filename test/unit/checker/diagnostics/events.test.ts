@@ -53,7 +53,7 @@ test('the terminal and the summary say once how to accept a loss, and the cause 
   expect(outputs.map((text) => text.split('--loss any').length - 1)).toEqual([1, 1, 0, 0]);
 });
 
-test("an exit comes with the other containers' last lines, without secrets", async () => {
+test("an exit without a reason comes with the other containers' last lines, without secrets", async () => {
   const evidence = recordedEvidence('sentinel-appends-config');
   const recorder = openRecorder(systemClock, 0, { write() {} });
   using _watch = watchExitLogs({
@@ -68,6 +68,8 @@ test("an exit comes with the other containers' last lines, without secrets", asy
   for (const event of evidence.events) recorder.record(event, event.atUs);
   await vi.waitUntil(() => recorder.events.length > evidence.events.length);
   const { seen } = firstFailure(evaluate({ ...evidence, events: recorder.events }).findings);
-  expect(seen.join('\n')).toMatch(/sentinel: exited with code 1\n +\| exporter: shutdown with /);
+  expect(seen.join('\n')).toMatch(/exited with code 137\n +\| exporter: shutdown with /);
+  // The Sentinel's own log has its reason.
+  expect(seen.join('\n')).toMatch(/sentinel: exited with code 1\n\+/);
   expect(JSON.stringify(recorder.events)).not.toContain('s3cr3t');
 });

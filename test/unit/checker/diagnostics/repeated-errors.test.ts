@@ -29,6 +29,11 @@ test("an unknown cause quotes the servers' most repeated error, without secrets"
   expect(findings[0]?.observed).toBe(
     'no master; redis-0, redis-1 logged 6 lines like "Cannot use *** at 10.0.0.2"',
   );
+  // That workload may be the one that should have formed Redis.
+  expect(findings[0].diagnostics.map(({ kind, lines }) => [kind, ...lines])).toContainEqual([
+    'repeated',
+    'error: no mail server',
+  ]);
 });
 
 test('the lines of a normal failover and a single error are not recorded', () => {

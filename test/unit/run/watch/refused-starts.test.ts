@@ -26,6 +26,7 @@ async function watched(
   logs: readonly string[],
   statuses: readonly Status[],
   others: readonly object[] = [],
+  restartsDuringRead = 0,
 ) {
   const recorder = openRecorder(systemClock, 0, { write: () => {} } as unknown as NdjsonWriter);
   let pod: PodState = podState(0, ipOf(0));
@@ -37,7 +38,14 @@ async function watched(
       list: async () => [
         {
           kind: 'Pod',
-          metadata: { name: pod.name },
+          metadata: { name: pod.name, uid: pod.uid },
+          status: {
+            containerStatuses: pod.containers.map(({ name, state, restarts }) => ({
+              name,
+              state: { [state]: {} },
+              restartCount: restarts + restartsDuringRead,
+            })),
+          },
           spec: { containers: [{ name: pod.containers[0]?.name, volumeMounts }, ...others] },
         },
       ],
@@ -94,6 +102,10 @@ test('the one log that a kubelet has during a back-off does not count twice', as
   const logs = [misspelt, misspelt];
   expect((await watched('kind', logs, [['waiting', 1]])).proof).toBeNull();
   expect((await watched('embedded', logs, [['waiting', 1]])).proof).not.toBeNull();
+});
+
+test('a log whose request a restart overtook proves nothing', async () => {
+  expect((await watched('embedded', [misspelt, misspelt], twoExits, [], 1)).proof).toBeNull();
 });
 
 test('the proof lapses with a later start, and does not hold for an operator’s pod', async () => {

@@ -1,5 +1,5 @@
 import { bitnamiModuleDirective } from '../../../../expectations/image-modules.ts';
-import { unresolvedHostText } from '../../../../expectations/never-starts.ts';
+import { unresolvedHostText } from '../../../../expectations/start-refusals.ts';
 import { hasTrait, knows } from '../../../../redis/versions.ts';
 import { failurePipe } from './busybox.ts';
 import type { Match } from './image-match.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { worldAt } from '../../../../../src/checker/run-index.ts';
-import { unresolvedHostText } from '../../../../../src/expectations/never-starts.ts';
+import { unresolvedHostText } from '../../../../../src/expectations/start-refusals.ts';
 import type { Anchor } from '../../../../../src/model/event/places.ts';
 import type { BlockedStart, ContainerExit } from '../../../../../src/model/verdict/diagnosis.ts';
 import { podState } from '../../script-cluster.ts';

@@ -1,0 +1,161 @@
+/** Whether a fix fits the set-up. Only evidence against a fix withholds it, never a lack of evidence. */
+
+import type { ServerSettings } from '../../model/event/settings.ts';
+import { allowsNoEviction, type ServerFacts } from '../../model/server-facts.ts';
+import type { Snippet } from '../../model/verdict/fix.ts';
+import { firstVersionWith, isBefore } from '../../redis/versions.ts';
+import { directiveName } from '../../remedy/directives.ts';
+import type { Goal } from '../../remedy/goal.ts';
+import type { Correction } from '../../remedy/remedy.ts';
+import type { GeneralFix } from './advice.ts';
+
+/** What a run saw, beside the manifests. Lint has none of it. */
+export interface RunFacts {
+  readonly reported?: readonly ServerSettings[];
+  /** No Sentinel named a master that answers. */
+  readonly areSentinelsLost?: boolean;
+}
+
+export interface Candidate extends RunFacts {
+  readonly general: GeneralFix;
+  readonly server: ServerFacts | undefined;
+  readonly correction: Correction | null;
+}
+
+export interface Withheld {
+  readonly condition: 'in-force' | 'broken-part' | 'version' | 'dependent';
+  /** Completes "No fix is known: …". */
+  readonly reason: string;
+}
+
+const noFix = 'No fix is known';
+
+/** Null for a fix that may be printed. */
+export function whyWithheld(candidate: Candidate): Withheld | null {
+  return inForce(candidate) ?? brokenPart(candidate) ?? tooNew(candidate) ?? dependent(candidate);
+}
+
+/** What is printed in place of a withheld fix. */
+export function withheldSummary({ rest }: GeneralFix, { condition, reason }: Withheld): string {
+  return condition === 'in-force' && rest ? `${rest}; ${reason}` : noFixSummary(reason);
+}
+
+export function noFixSummary(reason?: string): string {
+  return reason ? `${noFix}: ${reason}` : noFix;
+}
+
+export function isNoFix({ summary }: { readonly summary: string }): boolean {
+  return summary.startsWith(noFix);
+}
+
+/** The settings that the pods of this server reported. */
+function reportsOf(
+  { kind, workload }: ServerFacts,
+  reported: readonly ServerSettings[] = [],
+): readonly ServerSettings['settings'][] {
+  return reported
+    .filter((one) => one.workload === workload.name)
+    .filter(({ role }) => (role === 'sentinel') === (kind === 'sentinel'))
+    .map(({ settings }) => settings);
+}
+
+function hasLine(settings: ServerSettings['settings'], line: string): boolean {
+  return Object.entries(settings).some((words) => words.join(' ') === line);
+}
+
+function inForce({ correction, reported, server }: Candidate): Withheld | null {
+  const { goals = [], inForce: own, lines: given = [], caveat } = correction ?? {};
+  if (goals.length === 0) {
+    // A script or a file that lint cannot read may override the manifests.
+    const isRefuted = (pod: ServerSettings['settings']) =>
+      given.some(
+        (line) => /^\S+ (yes|no)$/.test(line) && !hasLine(pod, line) && directiveName(line) in pod,
+      );
+    if (!own || (server && reportsOf(server, reported).some(isRefuted))) return null;
+    return { condition: 'in-force', reason: `the manifests have ${own} already` };
+  }
+  // A caveat may ask for more than the goals.
+  if (caveat) return null;
+  const lines = goals.flatMap((goal) => {
+    if (goal.kind !== 'setting') return [];
+    const [line, pods] = [`${goal.name} ${goal.value}`, reportsOf(goal.server, reported)];
+    return pods.length > 0 && pods.every((pod) => hasLine(pod, line)) ? line : [];
+  });
+  const reason = `the servers run with ${[...new Set(lines)].join(' and ')} already`;
+  return lines.length === goals.length ? { condition: 'in-force', reason } : null;
+}
+
+const lostSentinels =
+  'the usual one asks the Sentinels, which name no master that answers, so correct that first';
+
+export function waitsForSentinels({ summary }: { readonly summary: string }): boolean {
+  return summary.startsWith(noFixSummary(lostSentinels));
+}
+
+function brokenPart({ general, areSentinelsLost }: Candidate): Withheld | null {
+  return general.remedy?.asksSentinels && areSentinelsLost
+    ? { condition: 'broken-part', reason: lostSentinels }
+    : null;
+}
+
+function directivesOfGoal(goal: Goal): readonly string[] {
+  if (goal.kind === 'setting') return [goal.name];
+  return goal.kind === 'script' ? flagsIn([...(goal.lines ?? []), goal.flags].join(' ')) : [];
+}
+
+function flagsIn(text: string): readonly string[] {
+  return text.match(/(?<=\s--|^--)[a-z-]+/g) ?? [];
+}
+
+function directivesOfSnippet({ language, text }: Snippet): readonly string[] {
+  return language.endsWith('.conf') ? (text.match(/^(sentinel )?[a-z-]+/gm) ?? []) : flagsIn(text);
+}
+
+function tooNew({ general, server, correction }: Candidate): Withheld | null {
+  const goals = correction?.goals ?? [];
+  const isShown = goals.length === 0 && (!correction || correction.showsExample);
+  const example = isShown ? (general.remedy?.example ?? general.snippet) : null;
+  const uses = [
+    ...goals.map(
+      (goal) => ['server' in goal ? goal.server : server, directivesOfGoal(goal)] as const,
+    ),
+    ...(example ? [[server, directivesOfSnippet(example)] as const] : []),
+  ];
+  // An example that has a newer command says so itself.
+  const stated = example?.text.match(/(?<=# needs Redis )\d+(\.\d+)?/)?.[0];
+  for (const [user, names] of uses) {
+    const pinned = user?.newestVersion;
+    if (pinned?.family !== 'redis') continue;
+    const needed = [stated, ...names.map(firstVersionWith)]
+      .filter((since) => since !== undefined)
+      .filter((since) => isBefore(pinned.version, since))
+      .reduce((a, b) => (isBefore(a, b) ? b : a), '0');
+    const reason = `the usual one needs Redis ${needed}, and the image has ${pinned.version}, so move to a newer image first`;
+    if (needed !== '0') return { condition: 'version', reason };
+  }
+  return null;
+}
+
+/** A lower count of pods must suit the budget and the autoscaler that count those pods. */
+function dependent({ correction }: Candidate): Withheld | null {
+  const goals = correction?.goals ?? [];
+  for (const goal of goals) {
+    if (goal.kind !== 'field' || goal.of !== 'workload' || goal.path[0] !== 'replicas') continue;
+    const [{ replicas, budgets = [], autoscaler }, count] = [goal.server, Number(goal.value)];
+    if (count >= Number(replicas)) continue;
+    const blocking = budgets.find(
+      ({ name, minAvailable }) =>
+        allowsNoEviction(minAvailable, count) &&
+        !goals.some((one) => one.kind === 'value' && one.object.name === name),
+    );
+    const problem = autoscaler
+      ? `HorizontalPodAutoscaler ${autoscaler} would undo`
+      : blocking && `makes PodDisruptionBudget ${blocking.name} block every drain`;
+    if (problem)
+      return {
+        condition: 'dependent',
+        reason: `the usual one is replicas: ${count}, which ${problem}`,
+      };
+  }
+  return null;
+}
