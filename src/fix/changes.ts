@@ -47,7 +47,17 @@ export function reviewChange(
         );
   const ends = (source: Proposal['source']): boolean =>
     proposals.some((one) => one.source === source && !stays(one));
-  const hasCured = hasPassed && earlier.flatMap(failuresOf).some((one) => addresses(made, one));
+  const meant = earlier.flatMap(failuresOf).filter((one) => addresses(made, one));
+  // Another check may still fail, whereas a check that did not run shows nothing.
+  const passesNow = ({ id }: Finding): boolean => {
+    const own = last?.report.checks.filter((one) => one.id === id) ?? [];
+    return (
+      last?.report.verdict === 'fail' &&
+      own.length > 0 &&
+      own.every(({ verdict }) => verdict === 'pass')
+    );
+  };
+  const hasCured = meant.some((one) => hasPassed || passesNow(one));
   // A warning also goes when its setting can no longer be read.
   const endsWarning =
     hasPassed && ends('warning') && settings.every(({ state }) => state === 'confirmed');

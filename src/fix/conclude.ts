@@ -1,4 +1,5 @@
 /** Turns the patch and its evidence into the result. */
+import { noFixSummary } from '../checker/fixes/gate.ts';
 import type { LintResult } from '../lint/result.ts';
 import { standInsOf } from '../model/report.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
@@ -85,9 +86,15 @@ function leftFindings(evidence: FixEvidence): readonly LeftFinding[] {
     changes,
     left: proposals,
   } = evidence;
+  const tried = evidence.earlier.flatMap(failuresOf).map(({ fix }) => fix?.summary);
   const failures = (last ? failuresOf(last) : []).map((failure): LeftFinding => {
-    const { id, cause, explanation, observed, fix } = failure;
+    const { id, cause, explanation, observed, expected } = failure;
     const isAddressed = changes.some((made) => addresses(made, failure));
+    const isRefuted = isAddressed && tried.includes(failure.fix?.summary);
+    const summary = noFixSummary(
+      `the usual one is in the patch, and ${observed}, although the check expects: ${expected}`,
+    );
+    const fix = isRefuted ? { summary } : failure.fix;
     return {
       source: 'cause',
       id: cause?.id ?? id,

@@ -77,7 +77,7 @@ export function effectTexts({ patch, runs }: FixResult): readonly string[] {
 
 /** What to do about a failure that no remedy has ended. */
 export function nextSteps({ runs, left }: FixResult): readonly string[] {
-  const failed = runs.find(({ verdict }) => verdict === 'fail');
+  const failed = runs.findLast(({ verdict }) => verdict === 'fail');
   if (!failed || !left.some(({ source }) => source === 'cause')) return [];
   return [
     `read ${join(failed.reportDir, briefFile)}, edit your files, and judge the edit with fix --base HEAD`,

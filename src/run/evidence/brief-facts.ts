@@ -19,6 +19,7 @@ import { flagWords } from '../../plan/format.ts';
 import type { PlanFieldId } from '../../plan/plan-values.ts';
 import { isOutside } from '../../platform/files.ts';
 import type { Redact } from '../../redact/redact.ts';
+import { oneServer } from '../../remedy/workload.ts';
 import type { BriefFacts } from '../../report/brief.ts';
 import { replayConditions, replayOf } from '../../report/replay.ts';
 import { podLabelsOf } from '../../source/select/object-facts.ts';
@@ -89,7 +90,8 @@ export function briefFacts(
     })),
     keep: [
       'the plan',
-      ...podsOf('data', 'server'),
+      // The advice itself may be to run fewer.
+      ...(open.some(({ fix }) => fix?.remedy?.id === oneServer.id) ? [] : podsOf('data', 'server')),
       ...podsOf('sentinel', 'Sentinel'),
       'the persistence, and every probe, policy, password, argument, claim and client',
     ],

@@ -134,7 +134,25 @@ describe('a patch with which the run fails again', () => {
     const { result, text } = await fixed({ before, 'round-1': before });
     expect(result).toMatchObject({ verdict: 'fail', patch: { refutedBy: ['data-kept'] } });
     expect(text).not.toMatch(/\bcure\b|git apply/i);
-    expect(text).toMatch(/not cured.*writes lost: .*before\/brief.md.*fix --base/s);
+    expect(text).toMatch(/not cured.*writes lost: .*round-1\/brief.md.*fix --base/s);
+  });
+
+  test.each([
+    ['Change it', /^No fix is known: the usual one is in the patch/],
+    ['Change more', /^Change more$/],
+  ])('never has the failed advice again, when the run says %s', async (summary, printed) => {
+    const advised = (own) => failing({ cause: { id: 'known' }, fix: { summary: own } });
+    const { result } = await fixed({ before: advised('Change it'), 'round-1': advised(summary) });
+    expect(result.left[0].fix.summary).toMatch(printed);
+  });
+
+  test.each([
+    ['pass', 'run'],
+    ['inconclusive', 'lint'],
+  ])('credits a change whose own check is now a %s to %s', async (verdict, provedBy) => {
+    const checks = [...failing({ id: 'metrics' }).checks, ...passing({ verdict }).checks];
+    const { result } = await fixed({ before, 'round-1': { verdict: 'fail', checks } });
+    expect(result.changes[0].provedBy).toBe(provedBy);
   });
 
   test('is still offered if only another check fails', async () => {

@@ -113,3 +113,8 @@ test('a Service that selects no template is a place only if the failure names it
   );
   expect(briefOf({ observed: 'the first write failed' })).not.toContain('pinned.yaml');
 });
+
+test('the brief does not ask to keep the servers that its fix removes', () => {
+  const fix = { summary: 'Run one pod', remedy: { id: 'one-server', servers: [] } };
+  expect(briefOf({ fix })).not.toContain('at least 2 servers');
+});

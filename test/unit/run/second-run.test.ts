@@ -142,6 +142,17 @@ test('only a run that gave up before any fault has a failed install', () => {
   expect(hasFailedInstall(events('infrastructure'), [])).toBe(false);
 });
 
+test('an install that no probe can have spoilt is not repeated', () => {
+  const unformed = (id) => [findingOf({ id: 'topology-formed', verdict: 'fail', cause: { id } })];
+  const places = (asksPeers) => [
+    { kind: 'places', servers: [{ kind: 'data', script: { asksPeers } }] },
+  ];
+  expect(hasFailedInstall([{ kind: 'refused-start' }], unformed('container-crashes'))).toBe(false);
+  expect(hasFailedInstall(places(false), unformed('container-crashes'))).toBe(true);
+  expect(hasFailedInstall(places(false), unformed('independent-masters'))).toBe(false);
+  expect(hasFailedInstall(places(true), unformed('independent-masters'))).toBe(true);
+});
+
 test('a plan that tests or times the install keeps the real delays', () => {
   expect(mayProbeEarly(plan, deployed())).toBe(true);
   expect(mayProbeEarly(withFaults({ assertOnly: true }).plan, deployed())).toBe(false);

@@ -59,14 +59,31 @@ export async function endEarlyProbes(context: RunContext): Promise<boolean> {
   return true;
 }
 
-/** Whether the run gave up on the set-up before any fault, even if a stall or the plan excuses that. */
+/**
+ * Whether the run gave up on the set-up before any fault, even if a stall or the plan excuses that,
+ * and an early probe could be the reason.
+ */
 export function hasFailedInstall(
   events: readonly RunEvent[],
   findings: readonly Finding[],
 ): boolean {
+  const unformed = findings.find(
+    ({ id, verdict }) => id === 'topology-formed' && verdict === 'fail',
+  );
+  const hasFailed = unformed !== undefined || events.some(({ kind }) => kind === 'broken');
+  const wentOn = events.some(({ kind }) => kind === 'fault' || kind === 'outside-master');
+  return hasFailed && !wentOn && !failsAtAnyTime(events, unformed);
+}
+
+/** A probe only decides when other pods start and find each other, which changes none of these. */
+function failsAtAnyTime(events: readonly RunEvent[], unformed: Finding | undefined): boolean {
+  const servers = events.flatMap((event) => (event.kind === 'places' && event.servers) || []);
+  const neverAsks = servers.every(
+    ({ kind, script, hidesSettings }) => kind === 'data' && !script?.asksPeers && !hidesSettings,
+  );
+  const isAlone = !events.some((event) => event.kind === 'pod' && event.part === 'other');
   return (
-    !events.some(({ kind }) => kind === 'fault' || kind === 'outside-master') &&
-    (events.some(({ kind }) => kind === 'broken') ||
-      findings.some(({ id, verdict }) => id === 'topology-formed' && verdict === 'fail'))
+    events.some(({ kind }) => kind === 'refused-start') ||
+    (unformed?.cause?.id === 'independent-masters' && servers.length > 0 && neverAsks && isAlone)
   );
 }
