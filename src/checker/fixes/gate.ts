@@ -2,10 +2,9 @@
 
 import type { ServerSettings } from '../../model/event/settings.ts';
 import { allowsNoEviction, type ServerFacts } from '../../model/server-facts.ts';
-import type { Snippet } from '../../model/verdict/fix.ts';
-import { firstVersionWith, isBefore } from '../../redis/versions.ts';
+import { isBefore } from '../../redis/versions.ts';
 import { directiveName } from '../../remedy/directives.ts';
-import type { Goal } from '../../remedy/goal.ts';
+import { versionForGoal, versionForSnippet } from '../../remedy/needed-version.ts';
 import type { Correction } from '../../remedy/remedy.ts';
 import type { GeneralFix } from './advice.ts';
 
@@ -67,10 +66,9 @@ function inForce({ correction, reported, server }: Candidate): Withheld | null {
   const { goals = [], inForce: own, lines: given = [], caveat } = correction ?? {};
   if (goals.length === 0) {
     // A script or a file that lint cannot read may override the manifests.
+    const switches = given.filter((line) => line.endsWith(' yes') || line.endsWith(' no'));
     const isRefuted = (pod: ServerSettings['settings']) =>
-      given.some(
-        (line) => /^\S+ (yes|no)$/.test(line) && !hasLine(pod, line) && directiveName(line) in pod,
-      );
+      switches.some((line) => directiveName(line) in pod && !hasLine(pod, line));
     if (!own || (server && reportsOf(server, reported).some(isRefuted))) return null;
     return { condition: 'in-force', reason: `the manifests have ${own} already` };
   }
@@ -98,42 +96,25 @@ function brokenPart({ general, areSentinelsLost }: Candidate): Withheld | null {
     : null;
 }
 
-function directivesOfGoal(goal: Goal): readonly string[] {
-  if (goal.kind === 'setting') return [goal.name];
-  return goal.kind === 'script' ? flagsIn([...(goal.lines ?? []), goal.flags].join(' ')) : [];
-}
-
-function flagsIn(text: string): readonly string[] {
-  return text.match(/(?<=\s--|^--)[a-z-]+/g) ?? [];
-}
-
-function directivesOfSnippet({ language, text }: Snippet): readonly string[] {
-  return language.endsWith('.conf') ? (text.match(/^(sentinel )?[a-z-]+/gm) ?? []) : flagsIn(text);
-}
-
 function tooNew({ general, server, correction }: Candidate): Withheld | null {
   const goals = correction?.goals ?? [];
   const isShown = goals.length === 0 && (!correction || correction.showsExample);
   const example = isShown ? (general.remedy?.example ?? general.snippet) : null;
-  const uses = [
+  const needs = [
     ...goals.map(
-      (goal) => ['server' in goal ? goal.server : server, directivesOfGoal(goal)] as const,
+      (goal) => ['server' in goal ? goal.server : server, versionForGoal(goal)] as const,
     ),
-    ...(example ? [[server, directivesOfSnippet(example)] as const] : []),
+    ...(example ? [[server, versionForSnippet(example)] as const] : []),
   ];
-  // An example that has a newer command says so itself.
-  const stated = example?.text.match(/(?<=# needs Redis )\d+(\.\d+)?/)?.[0];
-  for (const [user, names] of uses) {
+  const refused = needs.flatMap(([user, needed]) => {
     const pinned = user?.newestVersion;
-    if (pinned?.family !== 'redis') continue;
-    const needed = [stated, ...names.map(firstVersionWith)]
-      .filter((since) => since !== undefined)
-      .filter((since) => isBefore(pinned.version, since))
-      .reduce((a, b) => (isBefore(a, b) ? b : a), '0');
-    const reason = `the usual one needs Redis ${needed}, and the image has ${pinned.version}, so move to a newer image first`;
-    if (needed !== '0') return { condition: 'version', reason };
-  }
-  return null;
+    const isOlder = needed && pinned?.family === 'redis' && isBefore(pinned.version, needed);
+    return isOlder ? { has: pinned.version, needed } : [];
+  });
+  const [most] = refused.toSorted((a, b) => Number(b.needed) - Number(a.needed));
+  if (!most) return null;
+  const reason = `the usual one needs Redis ${most.needed}, and the image has ${most.has}, so move to a newer image first`;
+  return { condition: 'version', reason };
 }
 
 /** A lower count of pods must suit the budget and the autoscaler that count those pods. */

@@ -17,6 +17,7 @@ import { workloadsOf } from '../../source/parts/wanted-pods.ts';
 import { isSilentIn, type WorldState } from '../../topology/state.ts';
 import type { RunContext } from '../context.ts';
 import { type KubeEvent, listEvents } from '../setup/start/kube-events.ts';
+import { endedInstanceLog } from '../watch/exit-logs.ts';
 import { serverOf } from '../watch/world.ts';
 
 /** The log of one instance of a container, not yet redacted, or why it could not be read. */
@@ -47,24 +48,6 @@ export function troubledPods(world: WorldState): readonly PodState[] {
         (pod.phase === 'Pending' && !pod.terminating) ||
         pod.containers.some((container) => isTroubled(world, pod, container)),
     );
-}
-
-/** What the kubelet answers instead of a log when it has removed the container. */
-const removedInstance = /^unable to retrieve container logs/;
-
-/**
- * The log of the instance that ended last. That is the present instance, unless the container was
- * just restarted. The kubelet often has no log of the one before, because it keeps only one.
- */
-export function endedInstanceLog(
-  { state, restarts }: ContainerState,
-  present = '',
-  previous = '',
-): string | undefined {
-  const wasRestarted = state === 'running' && restarts > 0;
-  return (wasRestarted ? [previous, present] : [present, previous]).find(
-    (one) => one.trim() !== '' && !removedInstance.test(one),
-  );
 }
 
 /** Of each container in trouble, the decisive lines of the instance that ended last. */

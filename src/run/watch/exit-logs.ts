@@ -1,7 +1,6 @@
 import { exitLines, lastLines, withoutColours } from '../../expectations/log-lines.ts';
-import { exitsSince, type PodState } from '../../model/kube/pod.ts';
+import { type ContainerState, exitsSince, type PodState } from '../../model/kube/pod.ts';
 import type { RunContext } from '../context.ts';
-import { endedInstanceLog } from '../evidence/log-excerpts.ts';
 
 export interface ExitLogContext extends Pick<RunContext, 'signal' | 'redact'> {
   readonly provider: Pick<RunContext['provider'], 'logs'>;
@@ -11,6 +10,24 @@ export interface ExitLogContext extends Pick<RunContext, 'signal' | 'redact'> {
 
 /** A log that takes longer would show what came after the exit. */
 const readMs = 5000;
+
+/** What the kubelet answers instead of a log when it has removed the container. */
+const removedInstance = /^unable to retrieve container logs/;
+
+/**
+ * The log of the instance that ended last. That is the present instance, unless the container was
+ * just restarted. The kubelet often has no log of the one before, because it keeps only one.
+ */
+export function endedInstanceLog(
+  { state, restarts }: ContainerState,
+  present = '',
+  previous = '',
+): string | undefined {
+  const wasRestarted = state === 'running' && restarts > 0;
+  return (wasRestarted ? [previous, present] : [present, previous]).find(
+    (one) => one.trim() !== '' && !removedInstance.test(one),
+  );
+}
 
 /**
  * Reads the log of each container that fails, because Kubernetes deletes it with the pod, and saves it
