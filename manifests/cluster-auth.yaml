@@ -12,7 +12,7 @@
 # A pod that comes back has a new address and announces it (cluster-announce-ip), so its peers and its
 # clients get the present one, whatever an old nodes.conf says.
 #
-# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.
+# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.8.
 apiVersion: v1
 kind: ConfigMap
 metadata:

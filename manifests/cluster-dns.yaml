@@ -14,7 +14,7 @@
 # pool is replaced, the power fails) every stored address of a peer is stale as well, and nobody can tell
 # the new ones: their names can. introduce.sh asks each peer, by its name, to meet this pod at its new address.
 #
-# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.
+# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.8.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -15,7 +15,7 @@
 # Redis keeps the own address it once wrote to nodes.conf and hands it to clients. update-node.sh is
 # the cure: it rewrites that one address before the server starts.
 #
-# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.
+# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.8.
 apiVersion: v1
 kind: ConfigMap
 metadata:

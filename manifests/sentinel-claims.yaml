@@ -14,7 +14,7 @@
 # What a Sentinel knows is on the disk as well (with its password): after the loss of all pods nobody else could tell
 # whose data is the newest.
 #
-# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.
+# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.8.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -16,7 +16,7 @@
 # has the data (start rules in redis.sh). Everybody goes by host names and Sentinels keep their ids: with addresses
 # and random ids each restart leaves a ghost that counts for the next election's majority.
 #
-# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.
+# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.8.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -4,7 +4,7 @@
 #
 #   kubectl apply -f standalone.yaml
 #
-# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.
+# In your copy, replace the tag redis:8.0, which gets no more updates, with a maintained one such as redis:8.8.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -14,7 +14,7 @@ concurrency:
   cancel-in-progress: false
 jobs:
   suite:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-latest
     timeout-minutes: 130
     permissions:
       contents: read
@@ -56,7 +56,7 @@ jobs:
   table:
     needs: suite
     if: ${{ !cancelled() }}
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:
       contents: read

@@ -10,7 +10,7 @@ concurrency:
   cancel-in-progress: false
 jobs:
   test:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-latest
     timeout-minutes: 120
     permissions:
       contents: read
@@ -34,7 +34,7 @@ jobs:
       - name: The tests, as root for the namespaces of the embedded provider
         run: sudo env "PATH=$PATH" npm run test:nightly -- nightly-runs --no-skip
   test-kind:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-latest
     timeout-minutes: 120
     permissions:
       contents: read
@@ -53,4 +53,4 @@ jobs:
           kind delete cluster --name pull
           echo "KIND_NODE_IMAGE=$image" >> "$GITHUB_ENV"
       - name: The tests on kind; ci.yml runs the Action without act
-        run: npm run test:nightly -- nightly-e2e --no-skip --may-skip test/e2e/act.test.ts --may-skip test/e2e/hardened-returns.test.ts
+        run: npm run test:nightly -- nightly-e2e --no-skip --may-skip test/e2e/act.test.ts --may-skip test/e2e/act-readme.test.ts --may-skip test/e2e/hardened-returns.test.ts

@@ -27,6 +27,7 @@ import { workloadResults } from './applications/workloads/results.ts';
 import { failoverStatistics } from './availability/failover-statistics.ts';
 import { failoverTrials } from './availability/failover-trials.ts';
 import type { FaultAccount } from './availability/fault-account.ts';
+import { rolesOf } from './availability/master-periods.ts';
 import { survivingGaps } from './availability/outage/surviving-gaps.ts';
 import { compareStopModes } from './availability/stop-modes.ts';
 import {
@@ -40,10 +41,11 @@ import { causeContext } from './causes/context.ts';
 import { jointOutages } from './causes/joint-outages.ts';
 import { replicasLeftBehind } from './causes/replicas-left-behind.ts';
 import { diagnosisFor } from './causes/service/diagnosis.ts';
+import { counterAcross } from './counter/across-fault.ts';
 import { withRpo } from './data/durability.ts';
 import { withDiagnostics } from './diagnostics/describe.ts';
 import { finalFindings, finalInput } from './families.ts';
-import { markedAttempts, outageBudget, writeFence } from './figures.ts';
+import { markedAttempts, outageBudget, release, writeFence } from './figures.ts';
 import { withGeneratorTotals } from './generators.ts';
 import { withHeadline } from './headline.ts';
 import { indexEvidence } from './index-evidence.ts';
@@ -213,6 +215,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     ].filter(({ check }) => !run.notApplicable.includes(check)),
     findings,
   );
+  const pods = new Map(rolesOf(run).servers.map(({ node, pod }) => [node, pod]));
   const workloads = workloadResults({ run, perFault }, findings, notJudged);
   return {
     findings: withUnpersistedNote(run, findings),
@@ -223,6 +226,8 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     faults: records.map((record) => ({
       ...withRpo(run, record, lost),
       ...writeFence(run, record),
+      ...release(run, record),
+      ...counterAcross(run, record, (node) => pods.get(node ?? '')),
       verdict: verdictOf(record.id),
     })),
     operations: withGeneratorTotals(run, {

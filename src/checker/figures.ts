@@ -104,3 +104,10 @@ export function writeFence(
   const ms = fencedAfterMs(run, fault, [target.uid]);
   return { writeFence: { setting: 'min-replicas-max-lag', ...(ms !== undefined && { ms }) } };
 }
+
+/** When the run let a victim return that it had kept down. */
+export function release(run: RunIndex, { id }: FaultRecord): Pick<FaultRecord, 'releasedMs'> {
+  const fault = run.faults.find((one) => one.id === id);
+  if (!fault?.held || fault.releaseUs === null || traitsOf(fault).ends !== 'exit') return {};
+  return { releasedMs: Math.round(fault.releaseUs / 1000) };
+}

@@ -138,7 +138,7 @@ function migrationLines({ migrations, procedure, patch }: FixResult): readonly L
 function cureLines({ cure, patch }: FixResult): readonly Line[] {
   if (cure === null || patch?.refutedBy) return [];
   if (cure.diff === patch?.diff)
-    return [`cure:  ${cure.path} is the same as the patch, which has no hardening`];
+    return [`cure:  ${cure.path} equals ${patch.path}, because nothing was added to the cure`];
   if (patch?.isWritten) return [];
   const migration = cure.needsMigration ? ', and writes the migration that it needs' : '';
   return labelled(

@@ -248,7 +248,6 @@ function operations(report: Report): string {
       (name) => [name, o[name]] as const,
     ),
     ...requestCounts(report),
-    ...(o.jobs ? [] : [['final counter', o.finalCounter ?? '–'] as const]),
   ];
   return [
     '### Requests',

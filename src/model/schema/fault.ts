@@ -81,6 +81,12 @@ const served = {
   p99Us: orNull(number('The 99th percentile of their latency, µs')),
 };
 
+const counterSide = (what: string) =>
+  object(what, {
+    value: number('The acknowledged value'),
+    pod: optional(text('The pod of the server that acknowledged it; left out when not known')),
+  });
+
 export const fault = object('One victim of one fault', {
   id: text('Fault id'),
   repeats: optional(text('The id of the undecided or missed attempt that this one repeats')),
@@ -130,6 +136,16 @@ export const fault = object('One victim of one fault', {
   ),
   removed: optional(flag('An upgrade removed this pod by lowering a replica count')),
   timeline,
+  releasedMs: optional(
+    number('For a victim that the run kept down: when the run let it return, ms since run start'),
+  ),
+  counter: optional(
+    object('For a master: one of its counters on both sides of the fault', {
+      key: text('The key'),
+      before: counterSide('The last value before the outage, or before another server answered'),
+      after: counterSide('The first value after that'),
+    }),
+  ),
   survivingGap: optional(
     object(
       'The fault’s longest gap between surviving writes; left out unless it has lost writes in it',

@@ -95,7 +95,9 @@ const operations = object('The results of the requests', {
   duplicate: count('More than once in the ledger, or else surplus increments, number'),
   duplicateExact: optional(flag('False when duplicate is only a lower bound')),
   stale: count('Acknowledged with a number that was already passed, number'),
-  finalCounter: orNull(number('Final value of the counter; null: it could not be read')),
+  finalCounter: orNull(
+    number('Final value of one counter, hits if the load has that key; null: it could not be read'),
+  ),
   latencyUs: object('Latency of acknowledged requests, from their scheduled start', {
     p50: orNull(number('Median, µs')),
     p95: orNull(number('95th percentile, µs')),

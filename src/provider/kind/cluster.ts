@@ -121,12 +121,20 @@ export async function createKindCluster(
     );
   }
   const reason = /ERROR: ([^\n]*)/.exec(said)?.[1] ?? said.slice(-400);
-  const next = /pull image|manifest unknown|not found/i.test(said)
-    ? ` Give a node image that can be pulled or is there with --node-image (now ${cluster.nodeImage ?? "kind's default"}).`
-    : '';
+  const next = pullAdvice(said, cluster.nodeImage, runtime.program);
   throw new InfrastructureError(
     `kind create cluster ${cluster.name} exited ${done.exitCode}: ${reason}.${next} Last output: ${said.slice(-1200)}`,
   );
+}
+
+/** What to do if kind could not pull its node image; empty for any other failure. */
+export function pullAdvice(said: string, image: string | null, program: string): string {
+  if (!/pull image|manifest unknown|not found/i.test(said)) return '';
+  const other = `a node image that can be pulled or is there with --node-image (now ${image ?? "kind's default"}).`;
+  // The codes of the registry's protocol for a missing login and for a rate limit.
+  return /toomanyrequests|unauthorized|denied/i.test(said)
+    ? ` The registry refused the pull, so run ${program} login before this step, or give ${other}`
+    : ` Give ${other}`;
 }
 
 /** kind's configuration with one control plane; all other nodes are workers. */

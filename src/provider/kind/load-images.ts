@@ -54,7 +54,8 @@ export async function loadImages(
   const savesOnePlatform = (await ask('save', '--help')).includes('--platform');
   const env = { ...process.env, KIND_EXPERIMENTAL_PROVIDER: program };
   const options = { timeoutMs: copyTimeoutMs, signal, env };
-  const folder = await mkdtemp(join(tmpdir(), 'rkc-images-'));
+  // A hosted runner's /tmp is in memory, with a quota.
+  const folder = await mkdtemp(join(process.env.RUNNER_TEMP || tmpdir(), 'rkc-images-'));
   const archive = join(folder, 'image.tar');
   try {
     for (const image of images) {

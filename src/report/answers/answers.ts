@@ -25,9 +25,10 @@ import {
 } from '../text/fault-text.ts';
 import { notJudgedClause } from '../text/not-judged-text.ts';
 import { plural } from '../text/plural.ts';
-import { abortedElections } from '../text/return-text.ts';
+import { abortedElections, holdText } from '../text/return-text.ts';
 import { addressAnswer } from './address-answer.ts';
 import { appFigureName, appOutageAnswer, isAppFigure, notMeasuredText } from './app-outage.ts';
+import { counterAnswer } from './counter-answer.ts';
 import { lossOfPass } from './losses.ts';
 import { markedText, unmarkedPart } from './marked.ts';
 import { clientOutageAnswer, lostRouteCaveat } from './route-answers.ts';
@@ -42,6 +43,7 @@ export const answerLabels = {
   route: 'Route outage',
   app: 'App outage',
   losses: 'Acknowledged writes lost (RPO)',
+  counter: 'Counter',
   consumers: 'Consumer outage',
   address: 'Return at a new address',
   assumed: 'Assumed',
@@ -101,9 +103,14 @@ export function answers(report: Report, lastTime: Comparison | null): readonly A
 
 /** The answers of a first screen. A pass shows the comparison with the last run only if it is worse. */
 export function keyAnswers(report: Report, lastTime: Comparison | null): readonly Answer[] {
-  return answers(report, lastTime).filter(
-    ({ topic, tone }) => topic !== 'trend' || tone === 'bad' || report.verdict !== 'pass',
-  );
+  const counter = counterAnswer(report.faults);
+  return answers(report, lastTime)
+    .filter(({ topic, tone }) => topic !== 'trend' || tone === 'bad' || report.verdict !== 'pass')
+    .flatMap((one): Answer[] =>
+      one.topic === 'losses' && counter
+        ? [one, { topic: 'counter', label: answerLabels.counter, ...counter }]
+        : [one],
+    );
 }
 
 /** An answer in one line. A total, as in `45 lost of 1,262`, continues the answer without a colon. */
@@ -232,6 +239,7 @@ function writeOutage(report: Report): AnswerBody {
       ...markTexts(report, rto),
       ...outageCaveats(report, rto),
       outcome,
+      ...(rto.heldMs === null ? holdTexts(report) : []),
       ...withoutElection(report),
     ].join('; '),
   };
@@ -285,12 +293,16 @@ function markTexts(report: Report, { mark }: Rto): readonly string[] {
   return [`${mark.text}${others ? ` (otherwise ${rtoText(others)})` : ''}`];
 }
 
-function outageCaveats({ faults }: Report, { atLeast, heldMs }: Rto): readonly string[] {
+function plainRestartHint({ faults }: Report): string {
   const restarts = faults.every(
     ({ name }) => traitsOf(name).ends === 'exit' && !findFault(name).isAlwaysHeld,
   );
   const isMeasured = faults.some(({ hold }) => hold === 'none');
-  const hint = restarts && !isMeasured ? ' (--hold none measures a plain restart)' : '';
+  return restarts && !isMeasured ? ' (--hold none measures a plain restart)' : '';
+}
+
+function outageCaveats(report: Report, { atLeast, heldMs }: Rto): readonly string[] {
+  const hint = plainRestartHint(report);
   return [
     ...(atLeast === 'never-ended' ? ['writes had not resumed when the load ended'] : []),
     ...(atLeast === 'unplaced-losses'
@@ -300,6 +312,16 @@ function outageCaveats({ faults }: Report, { atLeast, heldMs }: Rto): readonly s
       ? []
       : [`the run itself held the fault for ${formatMs(heldMs)} of it${hint}`]),
   ];
+}
+
+/** The run chose the return in the fault with the longest outage, so that is no plain deletion's cost. */
+function holdTexts(report: Report): readonly string[] {
+  const { faults, operations } = report;
+  const gap = operations.longestSurvivingGap;
+  const endMs = gap ? gap.fromMs + gap.ms : Infinity;
+  const fault = faults.findLast(({ timeline }) => (timeline.injectedMs ?? Infinity) < endMs);
+  const text = fault && holdText(fault);
+  return text ? [text + plainRestartHint(report)] : [];
 }
 
 const untested = ', so failure detection was not tested';

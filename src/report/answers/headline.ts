@@ -22,13 +22,33 @@ export function headline(report: Report): string {
   if (verdict === 'fail' && failed.length > 0)
     return withStalledHost(report, failureText(report, failed));
   if (verdict === 'error') return errorText(report);
-  const done = [doneText(report), missedHandoverText(report), openReturnText(report.faults)]
+  const done = [
+    doneText(report),
+    stayedDownText(report),
+    missedHandoverText(report),
+    openReturnText(report.faults),
+  ]
     .filter((part) => part !== null)
     .join('; ');
   const open = deciding.filter((check) => check.verdict === 'inconclusive');
   if (verdict !== 'inconclusive') return done;
   if (decidedText(report) === null) return `${done}; ${undecidedText(open)}`;
   return `${capitalised(afterDecided(report, undecidedText(open, 'there is ')))}. ${done}`;
+}
+
+/** A fault of an unclaimed class cannot fail the run, but nobody should read that it was survived. */
+function stayedDownText({ checks, faults, operations }: Report): string | null {
+  const excused = checks.filter(
+    ({ verdict, expectedRed, asPlanned }) => verdict === 'fail' && expectedRed && !asPlanned,
+  );
+  const isDown =
+    operations.longestSurvivingGap?.ended === false ||
+    faults.some(
+      ({ id, mode }) => mode === 'unrecovered' && excused.some((one) => one.faultId === id),
+    );
+  return isDown && excused.length > 0
+    ? 'the set-up did not recover, which the plan does not claim for this fault'
+    : null;
 }
 
 function missedHandoverText({ faults }: Report): string | null {

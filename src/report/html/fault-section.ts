@@ -4,13 +4,16 @@ import { formatMs, type Span } from '../../model/duration.ts';
 import type { FaultRecord, FaultTarget, Prediction } from '../../model/fault.ts';
 import { masteredShard, targetRoleText } from '../../model/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
+import { counterText } from '../answers/counter-answer.ts';
 import { rateSlices } from '../rate-slices.ts';
 import { doseHeads, doseRows } from '../tables/dose-rows.ts';
 import { signedText, sinceText, timelineRows } from '../tables/timeline-rows.ts';
 import { shownPrediction } from '../text/fault-text.ts';
+import { holdText } from '../text/return-text.ts';
+import { capitalised } from '../verdict-marks.ts';
 import { failuresOf } from './chart/failure-lanes.ts';
 import { faultChartSvg } from './chart/fault-chart.ts';
-import { lanesOf } from './chart/lanes.ts';
+import { type LaneStretch, lanesOf } from './chart/lanes.ts';
 import { lastProbeTroubleUs, probeLanesOf } from './chart/probe-lanes.ts';
 import { type Point, pointOf, type RequestPoints, requestPoints } from './chart/request-points.ts';
 import { routeLanesOf } from './chart/route-lanes.ts';
@@ -43,10 +46,11 @@ interface FaultInput {
 export function faultSection(input: FaultInput, shown: 'open' | 'folded'): Markup {
   const { fault, evidence } = input;
   const { target, mode, name, id } = fault;
+  const counter = fault.counter && counterText(fault.counter);
   const title = html`${id}: ${name} of ${target.pod} <span class="dim">${mode}</span>`;
   const content = html`<figure>${chartOf(input)}</figure>
 <details><summary>Outage timeline</summary>
-<p>${target.pod} was ${roleText(target)} at ${fault.oldIp}, and is now at ${fault.newIp}. ${target.nodeId === null ? '' : `Node ${target.nodeId}.`}</p>
+<p>${target.pod} was ${roleText(target)} at ${fault.oldIp}, and is now at ${fault.newIp}. ${target.nodeId === null ? '' : `Node ${target.nodeId}.`}</p>${counter ? html`<p>${counter.answer}: ${counter.more}.</p>` : nothing}
 ${outageTable(fault, loadEntryText(evidence.run))}</details>`;
   return foldedSection(anchorOf(fault), title, content, shown);
 }
@@ -96,20 +100,35 @@ function chartOf({ fault, evidence, checks, dots }: FaultInput): Markup {
       silence: longestOutage(run, fault),
       contradictions: contradictions.drawn,
       rates: rateSlices(run.history, span, slices),
-      lanes: new Map([...lanesOf(run.events, span), ...routes, ...probes, ...failures.lanes]),
+      lanes: new Map([
+        ...holdLane(fault),
+        ...lanesOf(run.events, span),
+        ...routes,
+        ...probes,
+        ...failures.lanes,
+      ]),
       lanesTitle: `servers${routes.size > 0 ? ', routes' : ''}${probes.size > 0 ? ', probes' : ''}${failures.lanes.size > 0 ? ', failures' : ''}`,
     };
     const svg = (frame: Frame, shown: RequestPoints): Markup =>
       trusted(faultChartSvg({ ...chart, frame, points: shown }));
+    const hold = holdText(fault);
     const thinned =
       points.drawn < points.total
         ? ` ${points.drawn} of ${points.total} requests are drawn, and fewer on a phone: a dot that would lie on another is left out.`
         : '';
     return html`<div class="chart" tabindex="0" role="img" aria-label="Requests, rate and the role of each server over the time of ${fault.id}; the table below has its moments"><div class="desktop">${svg(desktop, points)}</div><div class="phone">${svg(phone, requestPoints(run.history, span, Math.ceil(dots / 3)))}</div></div>
-<figcaption>Each dot is a request; its time counts from when it was due.${thinned} ${contradictions.total > maxContradictions ? `Of ${contradictions.total} requests that were lost, or applied twice or though rejected, the first ${maxContradictions} are drawn.` : 'Requests that were lost, or applied twice or though rejected, are all drawn.'}</figcaption>`;
+<figcaption>${hold && `${capitalised(hold)}. `}Each dot is a request; its time counts from when it was due.${thinned} ${contradictions.total > maxContradictions ? `Of ${contradictions.total} requests that were lost, or applied twice or though rejected, the first ${maxContradictions} are drawn.` : 'Requests that were lost, or applied twice or though rejected, are all drawn.'}</figcaption>`;
   } catch (error) {
     return html`<p>The chart could not be drawn: ${error instanceof Error ? error.message : String(error)}. Everything it shows is in events.ndjson and the history file.</p>`;
   }
+}
+
+function holdLane(fault: FaultRecord): readonly (readonly [string, readonly LaneStretch[]])[] {
+  const { releasedMs, timeline } = fault;
+  if (releasedMs === undefined) return [];
+  const span = { fromUs: (timeline.injectedMs ?? 0) * 1000, toUs: releasedMs * 1000 };
+  const lane = 'held by the run';
+  return [[lane, [{ lane, ...span, state: 'held', address: '' }]]];
 }
 
 /** All of them are counted; a wiped server may have lost millions. */

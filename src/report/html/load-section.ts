@@ -17,12 +17,7 @@ export function load(report: Report, history: History): Markup {
     ['rejected', o.rejected],
     ['indeterminate', o.indeterminate],
     ...requestCounts(report),
-    ...(o.jobs
-      ? []
-      : ([
-          ['stale', o.stale],
-          ['final counter', o.finalCounter],
-        ] as const)),
+    ...(o.jobs ? [] : ([['stale', o.stale]] as const)),
   ] as const;
   const totals = html`<tr>${columns.map(([, value]) => html`<td>${value}</td>`)}</tr>`;
   const { p50, p95, p99, max } = o.latencyUs;

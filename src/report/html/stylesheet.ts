@@ -10,7 +10,7 @@ nav{display:flex;flex-wrap:wrap;gap:.3rem;margin:.6rem 0 .9rem;font-size:.88rem}
 .verdict{display:inline-block;font-size:1rem;vertical-align:.15em;margin-right:.4rem;padding:.1rem .7rem;border-radius:.4rem;border:2px solid;font-weight:700;letter-spacing:.04em}
 .pass{color:var(--good)}.fail,.error{color:var(--bad)}.inconclusive,.lossy{color:var(--open)}
 .dim,.caption,figcaption{color:var(--dim);font-weight:400;font-size:.88rem}
-.answers{display:grid;grid-template-columns:repeat(auto-fit,minmax(11.5rem,1fr));gap:.6rem;margin:.6rem 0 1rem}
+.answers{display:grid;grid-template-columns:repeat(auto-fit,minmax(11rem,1fr));gap:.6rem;margin:.6rem 0 1rem}
 .answers div{background:var(--soft);border:1px solid var(--line);border-top:4px solid var(--line);border-radius:.5rem;padding:.5rem .7rem}
 .answers .good{border-top-color:var(--good)}.answers .bad{border-top-color:var(--bad)}.answers .open{border-top-color:var(--open)}.bad b{color:var(--bad)}.open b{color:var(--open)}
 .why{border-left:4px solid var(--line);padding:.1rem 0 .1rem .9rem;margin:.2rem 0 1rem}.why.fail,.why.error{border-color:var(--bad)}.why.inconclusive{border-color:var(--open)}.why{color:var(--ink)}.why>ul.plain{list-style:none;padding:0}.why li+li{margin-top:.5rem}.why li>p{margin:.15rem 0 .3rem}.cause{color:var(--ink);font-weight:600}header .why h2{margin:0}

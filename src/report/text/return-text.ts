@@ -33,6 +33,18 @@ export function openReturnText(faults: Faults): string | null {
   return parts.length > 0 ? parts.join('; ') : null;
 }
 
+/** What the run did to the victim's return; null if it kept nothing down. */
+export function holdText({ releasedMs, timeline, return: chosen }: FaultRecord): string | null {
+  if (releasedMs === undefined) return null;
+  const { promotedMs, injectedMs } = timeline;
+  const held = `the run held the pod down for ${formatMs(releasedMs - (injectedMs ?? 0))}`;
+  if (chosen?.aim || chosen?.planned === 'during-election')
+    return `${held}, for a return during the election`;
+  return promotedMs !== null && promotedMs <= releasedMs
+    ? `${held}, until after the promotion`
+    : held;
+}
+
 /** Why an aimed deletion had no election to meet; said once. */
 export function unaimedLines(faults: Faults): readonly string[] {
   const aims = faults.flatMap((one) => one.return?.aim ?? []);

@@ -65,7 +65,7 @@ test('one mistake has one line and one reason, and a cure that is the whole patc
   expect(text.match(/why: .*/g)).toEqual([
     expect.stringContaining('(address-not-announced; the run saw it as address-not-rewritten)'),
   ]);
-  expect(text).toContain('cure.patch is the same as the patch');
+  expect(text).toContain('because nothing was added to the cure');
 });
 
 test('the progress spells a fault out, and the events keep its id', async () => {

@@ -7,7 +7,7 @@ export interface LaneStretch {
   readonly lane: string;
   readonly fromUs: number;
   readonly toUs: number;
-  readonly state: LaneState | ProbeState | 'holds' | 'violated';
+  readonly state: LaneState | ProbeState | 'holds' | 'violated' | 'held';
   /** The `IP:PORT` at which it was asked; empty for a probe or check. */
   readonly address: string;
   /** Shown in place of the state and the address. */

@@ -12,6 +12,7 @@ export const colours = {
   refused: '#c2791d',
   unreachable: '#d6293e',
   gone: '#8c8c8c',
+  held: '#5c6470',
   succeeds: '#3b8f5a',
   fails: '#d6293e',
   hangs: '#b4601a',

@@ -1,0 +1,51 @@
+/** The counter's values on both sides of a fault, which show a reader whether the count went on. */
+import { type FaultRecord, masteredShard } from '../../model/fault.ts';
+import { hasJobs } from '../../model/schema/workloads.ts';
+import { firstFrom } from '../ascending.ts';
+import { acknowledgedBy } from '../data/loss-window.ts';
+import { isAcknowledged, type OpIndex } from '../history.ts';
+import type { RunIndex } from '../run-index.ts';
+
+/** The load's last write before a fault is at most this old, µs. */
+const leadUs = 2_000_000;
+/** Requests overlap, so an answer that arrives later may have an earlier value. */
+const maxOverlap = 16;
+
+/**
+ * Left out unless a key of the victim's shard had acknowledged values on both sides.
+ * @param podOf the pod of the server that acknowledges writes under this id
+ */
+export function counterAcross(
+  run: RunIndex,
+  { id, target }: FaultRecord,
+  podOf: (node: string | undefined) => string | undefined,
+): Pick<FaultRecord, 'counter'> {
+  const { history, keys } = run;
+  const [fault, shard] = [run.faults.find((one) => one.id === id), masteredShard(target)];
+  if (!fault || shard === null || hasJobs(run.plan.load.workload)) return {};
+  const key = ['hits', ...keys].find((one) => keys.includes(one) && run.covers(shard, one));
+  if (key === undefined) return {};
+  const [code, writes] = [history.keys.indexOf(key), [] as OpIndex[]];
+  const end = firstFrom(history.startUs, fault.endUs);
+  for (let at = firstFrom(history.startUs, fault.beginUs - leadUs); at < end; at++) {
+    const hasValue = isAcknowledged(history, at) && !Number.isNaN(history.value[at]);
+    if (history.key[at] === code && hasValue) writes.push(at);
+  }
+  const endOf = (index: OpIndex | undefined) => history.endUs[index ?? -1] ?? Number.NaN;
+  writes.sort((a, b) => endOf(a) - endOf(b));
+  // The sides meet where another server answers, or else at the longest pause.
+  const servers = writes.map((index) => acknowledgedBy(history, index));
+  const pausesUs = writes.map((index, at) => endOf(index) - endOf(writes[at - 1]) || 0);
+  const changed = servers.findIndex((server) => server !== servers[0]);
+  const turn =
+    changed > 0 ? changed : pausesUs.indexOf(pausesUs.reduce((a, b) => Math.max(a, b), 0));
+  if (turn <= 0 || endOf(writes[turn]) < fault.beginUs) return {};
+  const side = (at: number, from: number, pick: (...values: number[]) => number) => {
+    const near = writes.slice(Math.max(0, from), from + maxOverlap);
+    const own = near.filter((index) => acknowledgedBy(history, index) === servers[at]);
+    const pod = podOf(servers[at]);
+    return { value: pick(...own.map((index) => history.value[index] ?? 0)), ...(pod && { pod }) };
+  };
+  const before = side(turn - 1, turn - maxOverlap, Math.max);
+  return { counter: { key, before, after: side(turn, turn, Math.min) } };
+}
