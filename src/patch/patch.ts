@@ -143,8 +143,16 @@ async function patchIn(
     ({ proposal: { correction } }) => correction.goals?.length || correction.question,
   );
   for (const id of unmade.flatMap(({ proposal }) => causesOf(proposal))) corrected.delete(id);
+  const isCorrected = ({ cause }: Finding) => cause !== undefined && corrected.has(cause.id);
+  // A guess gets no change of its own, but may ask for one that the patch has.
+  const isCovered = ({ cause, fix }: Finding) =>
+    cause?.confidence === 'guess' &&
+    fix?.remedy !== undefined &&
+    checks.some(
+      (one) => isCorrected(one) && canonicalJson(one.fix?.remedy) === canonicalJson(fix.remedy),
+    );
   const left = checks
-    .filter((one) => !one.cause || !corrected.has(one.cause.id))
+    .filter((one) => !isCorrected(one) && !isCovered(one))
     .map((one) => ({ check: one.id, ...(one.cause && { cause: one.cause.id }) }));
   const servers = serverChanges(original.objects, made.source.objects, context.selector);
   const migration = migrationFor({

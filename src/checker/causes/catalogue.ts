@@ -189,11 +189,12 @@ export function expectedAndSeen({
   evidence,
 }: Finding): readonly Diagnostic[] {
   if (!fix || !isNoFix(fix)) return [];
-  const lines = [...new Set([observed, ...evidence])].slice(0, maxSeenLines);
-  return [{ kind: 'expected', summary: `this, although the check expects: ${expected}`, lines }];
+  const details = evidence.filter((line) => !observed.includes(line)).slice(0, maxDetails);
+  const lines = [`expected: ${expected}`, `found:    ${observed}`, ...details];
+  return [{ kind: 'expected', summary: 'another state than the check expects', lines }];
 }
 
-const maxSeenLines = 4;
+const maxDetails = 3;
 
 /** Gives a failure the cause of the failure from which it follows, so that it is reported once. */
 export function withSharedCause(finding: Finding, all: readonly Finding[]): Finding {

@@ -144,7 +144,7 @@ test.each(['redis-chaos.yml', 'redis-chaos-nightly.yml'])(
 );
 
 test.each(
-  ['2f699c03', 'f47e1052'].flatMap((release) => [
+  ['2f699c03', 'f47e1052', '9fa01e2d'].flatMap((release) => [
     ['redis-chaos.yml', release],
     ['redis-chaos-nightly.yml', release],
   ]),

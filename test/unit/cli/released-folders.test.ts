@@ -28,38 +28,44 @@ const at = (...parts: string[]) => join(runner.dir, ...parts);
 const json = <T>(path: string) => JSON.parse(readFileSync(path, 'utf8')) as T;
 
 /** `suite --topology standalone --only held-delete,plain-delete`; that of 0e00f318 also skipped node-drain. */
-describe.each(['0e00f318', '8d6c3605', '107f281d', '5193963e', 'c087de49', '2f699c03', 'f47e1052'])(
-  'a suite folder of %s',
-  (release) => {
-    const unpack = () => unpackReleased(`${release}-suite`, at('suite'));
+describe.each([
+  '0e00f318',
+  '8d6c3605',
+  '107f281d',
+  '5193963e',
+  'c087de49',
+  '2f699c03',
+  'f47e1052',
+  '9fa01e2d',
+])('a suite folder of %s', (release) => {
+  const unpack = () => unpackReleased(`${release}-suite`, at('suite'));
 
-    test.each(['held-delete', 'plain-delete'])('%s keeps the verdict of each check', (row) => {
-      const folder = join(unpack(), row);
-      const verdicts = ({ checks }: Report) => checks.map(({ id, verdict }) => `${id} ${verdict}`);
-      const again = judgeStored(folder);
-      expect(again).toMatchObject({ verdict: 'pass', reasons: [] });
-      expect(verdicts(again)).toEqual(verdicts(json<Report>(join(folder, 'report.json'))));
-    });
+  test.each(['held-delete', 'plain-delete'])('%s keeps the verdict of each check', (row) => {
+    const folder = join(unpack(), row);
+    const verdicts = ({ checks }: Report) => checks.map(({ id, verdict }) => `${id} ${verdict}`);
+    const again = judgeStored(folder);
+    expect(again).toMatchObject({ verdict: 'pass', reasons: [] });
+    expect(verdicts(again)).toEqual(verdicts(json<Report>(join(folder, 'report.json'))));
+  });
 
-    test('merges, and is a night of a trend', () => {
-      const reportDirs = [unpack()];
-      expect(mergeCommand({ reportDirs, reportDir: at('merged'), json: false })).toBe(0);
-      expect(json(at('merged', 'merged.json'))).toMatchObject({ counts: { pass: 2 } });
-      const invocation = parseArguments(['trend', ...reportDirs, '--report-dir', at('trend')]);
-      if (invocation.command !== 'trend') throw new Error('not a trend');
-      expect(trendCommand(invocation)).toBe(0);
-      expect(json<{ series: unknown[] }>(at('trend', 'trend.json')).series).toHaveLength(2);
-    });
+  test('merges, and is a night of a trend', () => {
+    const reportDirs = [unpack()];
+    expect(mergeCommand({ reportDirs, reportDir: at('merged'), json: false })).toBe(0);
+    expect(json(at('merged', 'merged.json'))).toMatchObject({ counts: { pass: 2 } });
+    const invocation = parseArguments(['trend', ...reportDirs, '--report-dir', at('trend')]);
+    if (invocation.command !== 'trend') throw new Error('not a trend');
+    expect(trendCommand(invocation)).toBe(0);
+    expect(json<{ series: unknown[] }>(at('trend', 'trend.json')).series).toHaveLength(2);
+  });
 
-    test('the RTO of the held delete names the hold, and that of the plain one does not', () => {
-      const rto = (row: string) =>
-        answers(judgeStored(at('suite', row)), null).find(({ topic }) => topic === 'outage')?.more;
-      unpack();
-      expect(rto('held-delete')).toMatch(/held the fault for 1[1-4]\.\ds of it \(--hold none/);
-      expect(rto('plain-delete')).not.toContain('held');
-    });
-  },
-);
+  test('the RTO of the held delete names the hold, and that of the plain one does not', () => {
+    const rto = (row: string) =>
+      answers(judgeStored(at('suite', row)), null).find(({ topic }) => topic === 'outage')?.more;
+    unpack();
+    expect(rto('held-delete')).toMatch(/held the fault for 1[1-4]\.\ds of it \(--hold none/);
+    expect(rto('plain-delete')).not.toContain('held');
+  });
+});
 
 /**
  * A run with `--reuse-cluster sample` that was killed, and a kubeconfig run that could not clean up.

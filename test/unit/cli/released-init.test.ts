@@ -24,6 +24,7 @@ describe.each(
   ['shop', 'sentinel', 'cluster'].flatMap((name) => [
     ['2f699c03', name, 'master-delete'],
     ['f47e1052', name, 'master-delete, process-kill'],
+    ['9fa01e2d', name, 'master-delete, process-kill'],
   ]),
 )('what init of %s wrote for %s', (release, name, faults) => {
   let runner: FakeRunner;
@@ -52,6 +53,8 @@ describe.each(
     const { plan } = await stepOf('redis-chaos', 'redis-chaos', { base: 'HEAD^1' });
     expect(plan.faults).toEqual(JSON.parse(read('faults.json')).run);
     expect(faultsText(plan)).toBe(faults);
+    // A change that only lengthens the outage therefore keeps its exit code.
+    expect(plan.assert.blockRegressions ?? false).toBe(false);
   });
 
   test('the nightly keeps its rows, claims and faults', async () => {
@@ -70,7 +73,10 @@ describe.each(
     const rows = chooseRows(facts.plan, facts, only)
       .filter(({ obstacle }) => obstacle === null)
       .map(({ id, claimed, plan: { faults } }) => ({ id, claimed, faults }));
-    const added = ['late-master', 'reused-address', 'all-reboot'];
+    const added = [
+      'reused-address',
+      ...(release === '9fa01e2d' ? [] : ['late-master', 'all-reboot']),
+    ];
     expect(rows.filter(({ id }) => !added.includes(id))).toEqual(
       JSON.parse(read('faults.json')).rows,
     );

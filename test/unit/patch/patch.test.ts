@@ -254,6 +254,20 @@ describe('a patch that leaves a cause', () => {
     expect(patchMarkdown({ ...report, verification })).not.toMatch(/Partial|does not address/);
   });
 
+  test.each([
+    ['append-only', []],
+    ['write-fence', [{ check: 'data-kept', cause: 'split-brain' }]],
+  ])('leaves a guess only if that asks for another remedy, such as %s', async (id, left) => {
+    const [shown, guess] = failedFor('master-restarted-empty', 'split-brain');
+    const fix = (own) => ({ summary: '', remedy: { id: own, servers: [] } });
+    const checks = [
+      { ...shown, fix: fix('append-only') },
+      { ...guess, cause: { ...guess.cause, confidence: 'guess' }, fix: fix(id) },
+    ];
+    const { patch } = await patchedRepository({ 'a.yaml': text }, checks);
+    expect(patch.report.notAddressed).toEqual(left);
+  });
+
   test('is not one whose single edit corrects two causes', async () => {
     const report = await reportFor(text, 'master-restarted-empty', 'only-copy-not-persisted');
     expect(report.notAddressed).toEqual([]);

@@ -138,6 +138,18 @@ function monitorAnnouncedName({ reported = [], servers = [] }: CauseContext): Ad
   return lacksLines ? { ...useHostNames, rest: advice.summary } : advice;
 }
 
+/** Only the pods of a StatefulSet have host names that others can resolve. */
+function nameByService({ servers = [] }: CauseContext): Advice | null {
+  const data = servers.filter(({ kind }) => kind === 'data');
+  if (data.length === 0 || data.some(({ podDomain }) => podDomain)) return null;
+  return {
+    summary:
+      'Give each server one name that outlives its pod, such as that of a Service which selects only this server, and use that name both in its replica-announce-ip and in sentinel monitor',
+    at: ['setting replica-announce-ip', ...inScript],
+    inVictim: true,
+  };
+}
+
 /** Replicas that are missing or do not replicate. */
 export const replicationCauses = [
   {
@@ -159,6 +171,7 @@ export const replicationCauses = [
     },
     seen: ({ violations }) =>
       symptomsOfKind(violations, 'listed-twice')
+        .filter(({ addresses }) => new Set(addresses).size > 1)
         .slice(0, 1)
         .map(({ sentinel, pod, addresses }) => ({
           kind: 'address',
@@ -167,6 +180,7 @@ export const replicationCauses = [
         })),
     narrow: (context, fix) =>
       monitorAnnouncedName(context) ??
+      nameByService(context) ??
       (symptomsOfKind(context.violations, 'listed-twice').some(({ addresses }) =>
         addresses.some((name) => name.includes('.svc.')),
       )

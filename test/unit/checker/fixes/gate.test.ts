@@ -71,6 +71,14 @@ describe('a fix that is in force', () => {
   });
 });
 
+test("a Deployment's server that is listed twice is not told of its pod's host name", () => {
+  const twice = { kind: 'listed-twice', pod: 'cache-x', addresses: ['a:1', 'b:1'] };
+  const servers = serversIn(ownSetup('script', { ...watched, isDeployment: true }));
+  expect(explained(failed('no-ghosts', twice), { servers }).fix).toEqual({
+    summary: expect.stringContaining('a Service which selects only this server'),
+  });
+});
+
 describe('a fix that asks the Sentinels', () => {
   const objects = ownSetup('script', watched);
 
@@ -189,9 +197,13 @@ describe('without a fix', () => {
   });
 
   test('the expected state stands beside the seen one', () => {
-    const finding = { expected: 'one name', observed: 'two names', evidence: ['a', 'b'] };
+    const finding = {
+      expected: 'one name',
+      observed: 'two names',
+      evidence: ['two names', '10.0.0.1'],
+    };
     expect(expectedAndSeen({ ...finding, fix: { summary: 'No fix is known' } })).toMatchObject([
-      { summary: expect.stringContaining('one name'), lines: ['two names', 'a', 'b'] },
+      { lines: ['expected: one name', 'found:    two names', '10.0.0.1'] },
     ]);
     expect(expectedAndSeen({ ...finding, fix: { summary: 'Change it' } })).toEqual([]);
   });
