@@ -94,7 +94,11 @@ data:
     for file in /data/appendonlydir/*.incr.aof; do
       if [ -s "$file" ] && [ "$(tail -c 1 "$file" | od -An -tx1)" = ' 00' ]; then
         # The repair cuts the file at its first damage, which may be before the zeros.
-        cp "$file" /data/before-repair.aof && sync /data/before-repair.aof || exit 1
+        if ! { cp "$file" /data/before-repair.aof && sync /data/before-repair.aof; }; then
+          rm -f /data/before-repair.aof
+          echo "cannot copy $file before its repair; enlarge the claim" >&2
+          exit 1
+        fi
         echo y | redis-check-aof --fix "$file"
       fi
     done

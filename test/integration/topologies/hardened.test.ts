@@ -80,6 +80,7 @@ describe.each([
     password: string,
     file = 'appendonlydir/a.1.incr.aof',
     appendOnly = 'yes',
+    prelude = '',
   ) {
     const local = (name: string) => localScriptOf(topology, name);
     const folder = await folderOf({
@@ -90,7 +91,7 @@ describe.each([
       [file]: aof,
     });
     const pod = { POD_NAME: 'redis-1', POD_IP: '10.0.0.1', REPLICAS: '3', MASTER_NAME: 'm' };
-    const script = `timeout() { :; }; sleep() { exit; }; set -- true\n${await local(startScript)}`;
+    const script = `${prelude}timeout() { :; }; sleep() { exit; }; set -- true\n${await local(startScript)}`;
     const { status, stderr } = sh(script, folder, { ...pod, REDISCLI_AUTH: password });
     const read = (name: string) =>
       existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : null;
@@ -107,6 +108,16 @@ describe.each([
   ])('the start script %s', async (_, before, aof) => {
     const copy = before === aof ? null : before;
     expect(await start(before, 'p')).toMatchObject({ status: 0, aof, copy });
+  });
+
+  test('the start script leaves no part of a copy for which the claim has no room', async () => {
+    const full = 'cp() { echo part > "$2"; return 1; }; ';
+    expect(await start(write + zeros, 'p', undefined, 'yes', full)).toEqual({
+      status: 1,
+      stderr: expect.stringContaining('enlarge the claim'),
+      aof: write + zeros,
+      copy: null,
+    });
   });
 
   test('the start script refuses a claim with only a snapshot, unless Redis would load it', async () => {
