@@ -255,15 +255,11 @@ describe('a patch that leaves a cause', () => {
   });
 
   test.each([
-    ['append-only', []],
-    ['write-fence', [{ check: 'data-kept', cause: 'split-brain' }]],
-  ])('leaves a guess only if that asks for another remedy, such as %s', async (id, left) => {
-    const [shown, guess] = failedFor('master-restarted-empty', 'split-brain');
-    const fix = (own) => ({ summary: '', remedy: { id: own, servers: [] } });
-    const checks = [
-      { ...shown, fix: fix('append-only') },
-      { ...guess, cause: { ...guess.cause, confidence: 'guess' }, fix: fix(id) },
-    ];
+    ['replicated-write-lost', []],
+    ['full-coverage-required', [{ check: 'data-kept', cause: 'full-coverage-required' }]],
+  ])('leaves the guess %s only if that asks for another remedy', async (id, left) => {
+    const [shown, guess] = failedFor('only-copy-not-persisted', id);
+    const checks = [shown, { ...guess, cause: { id, confidence: 'guess' } }];
     const { patch } = await patchedRepository({ 'a.yaml': text }, checks);
     expect(patch.report.notAddressed).toEqual(left);
   });
