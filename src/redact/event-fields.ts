@@ -17,6 +17,7 @@ const sentences = [
   'lines',
   'location',
   'message',
+  'monitor',
   'reason',
   'refusal',
   'text',
@@ -38,7 +39,7 @@ type Kept =
   | 'formerly' | 'formingJobs' | 'functionLibraries' | 'hops' | 'host' | 'id' | 'image' | 'imageDigest' | 'info' | 'instance' | 'ip'
   | 'ips' | 'jobs' | 'key' | 'kind' | 'lastEntry' | 'lateFiles' | 'line' | 'link' | 'master'
   | 'masterHost' | 'masterId' | 'masterLinkStatus' | 'masterName' | 'masters' | 'maxmemoryPolicy' | 'members'
-  | 'minAvailable' | 'modules' | 'monitor' | 'monitoredServices' | 'movedTo' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'
+  | 'minAvailable' | 'modules' | 'monitoredServices' | 'movedTo' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'
   | 'notRestarted' | 'object' | 'of' | 'oldMaster' | 'orderlyRun' | 'otherwise' | 'outdated' | 'own' | 'owner' | 'path'
   | 'pattern' | 'permissions' | 'persistenceFailures' | 'phase' | 'pod' | 'podIpVariable' | 'pods' | 'probe'
   | 'rejectedUsers' | 'removed' | 'repeats' | 'replicas' | 'restarted' | 'right' | 'role' | 'replicationId' | 'runId' | 'save'

@@ -56,7 +56,9 @@ export function hidingWords(words: readonly string[]): (text: string) => string 
   const short = [...new Set(words.filter(({ length }) => length < minLiteralLength))];
   if (short.length === 0) return hideLong;
   const any = short.sort((a, b) => b.length - a.length).map(escaped);
-  const pattern = new RegExp(`(?<![^\\W_])(?:${any.join('|')})(?![^\\W_])`, 'g');
+  // An escape such as \n or %3D ends with a letter or digit too.
+  const start = String.raw`(?:(?<![^\W_])|(?<=\\[nrt]|%[\dA-Fa-f]{2}))`;
+  const pattern = new RegExp(`${start}(?:${any.join('|')})(?![^\\W_])`, 'g');
   return (text) => hideLong(text).replace(pattern, redactionMark);
 }
 

@@ -14,6 +14,7 @@ import { commonWords, systemErrors, vocabularyOf } from './words.ts';
 
 /** A shorter word is in a log by chance too often. */
 const minWordLength = 6;
+const minTokenLength = 16;
 /** Longer data, such as an archive in base64, is hidden only as a whole. */
 const maxWordLength = 2000;
 const { isName, isWords, otherRuns } = vocabularyOf([]);
@@ -99,7 +100,25 @@ function valuesIn(line: string, isProgram: boolean): readonly string[] {
   const assigned = bare.includes('://') ? [] : (bare.match(/(?<==)[^\s;"']+/g) ?? []);
   // A shell splits a phrase at its spaces, and takes all but the first word for a command.
   const split = isAssignment && !bare.includes('$') ? phraseParts(bare) : [];
-  return [...wholes, ...fields, ...named, ...assigned, ...split];
+  // With so short a value, the key may be the credential.
+  const isOneToken =
+    data.length >= minTokenLength && !/\s/.test(data) && value.length < minWordLength;
+  return [
+    ...wholes,
+    ...urlParts(data),
+    ...fields,
+    ...named,
+    ...assigned,
+    ...split,
+    ...(isOneToken ? [data] : []),
+  ];
+}
+
+/** A URL's login, path and query may each be a credential, as a webhook's are. */
+function urlParts(line: string): readonly string[] {
+  return [...line.matchAll(/:\/\/(?:([^\s/@]*)@)?[^\s/?"']*\/?([^\s"']*)/g)].flatMap(
+    ([, login = '', rest = '']) => [login, rest, rest.split('?')[0]?.split('/').at(-1) ?? ''],
+  );
 }
 
 function phraseParts(value: string): readonly string[] {

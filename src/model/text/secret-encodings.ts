@@ -47,6 +47,7 @@ export function encodingsOf(value: string): readonly string[] {
     redisQuoted(bytes),
     value.replaceAll('\\', '\\\\'), // Node's inspect
     value.replaceAll(/['\\]/g, '\\$&'), // Python's repr
+    value.replaceAll('"', "'"), // Valkey's logfmt
     value.replaceAll("'", "''"), // YAML, single quotes
     value.replaceAll("'", String.raw`'\''`), // a shell's
     value.replaceAll("'", `'"'"'`), // BusyBox's

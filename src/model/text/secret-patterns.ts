@@ -6,14 +6,14 @@
 
 import { redactionMark } from './hidden-values.ts';
 
-/** A quoted value, or everything up to the next blank, comma or closing bracket. */
-const value = String.raw`("(?:[^"\\\n]|\\.)+"|'[^'\n]+'|[^\s"',;)}\]]+)`;
+/** A quoted value, also within a JSON string, or everything up to the next blank, comma or closing bracket. */
+const value = String.raw`(\\{1,3}"[^"\n]{1,500}?\\{1,3}"|"(?:[^"\\\n]|\\.)+"|'[^'\n]+'|[^\s"',;)}\]]+)`;
 /** Words that follow a directive's name in prose, as in `requirepass is not set`. */
 export const proseWord =
   '(?:is|are|was|were|and|or|set|not|does|in|from|of|to|has|but|directive|without|missing|differs|failed|error|called|with|for|command|mismatch)';
 const prose = String.raw`(?!${proseWord}(?=[\s.,;:]|$))`;
 /** A reference to a variable, also printf's, or a command reveals nothing, and an empty value is no password. */
-const notReference = String.raw`(?!["']?(?:\$|<|\{|\[|\||\*{3}|\x60[a-z/]+ [^\x60\n]*\x60)|\\"\$|(?:\\?["'])?%s(?:["'\s]|\\["n]|$)|""|'')`;
+const notReference = String.raw`(?!\\{1,3}"\\{1,3}"|(?:\\{0,3}["'])?(?:\$|<|\{|\[|\||\*{3}|\x60[a-z/]+ [^\x60\n]*\x60)|(?:\\?["'])?%s(?:["'\s]|\\["n]|$)|""|'')`;
 /** `automountServiceAccountToken: false`. */
 const notSwitch = String.raw`(?!(?:true|false|null)\b)`;
 /** Between a name and its value. Of a shell's expansions, only `:-` and `:=` give the name a value. */
@@ -36,7 +36,7 @@ function misspelt(name: string): string {
 const patterns: readonly RegExp[] = [
   // Directives of redis.conf and sentinel.conf, also as options or in CONFIG SET, plain or as JSON.
   new RegExp(
-    String.raw`(\b(?:requirepass|masterauth|primaryauth|sentinel-pass|tls-key-file-pass|tls-client-key-file-pass)\b["']?(?:[ \t]*(?:${assigns}|,)[ \t]*|[ \t]+))${prose}${notReference}${value}`,
+    String.raw`(\b(?:requirepass|masterauth|primaryauth|sentinel-pass|tls-key-file-pass|tls-client-key-file-pass)\b(?:\\{0,3}["'])?(?:[ \t]*(?:${assigns}|,)[ \t]*|[ \t]+))${prose}${notReference}${value}`,
     'gi',
   ),
   // Redis quotes a config line that it rejects, which may be a misspelt password directive.
@@ -60,7 +60,7 @@ const patterns: readonly RegExp[] = [
   ),
   // redis-cli, redis-benchmark
   new RegExp(
-    String.raw`(\b(?:redis|valkey)-(?:cli|benchmark)\b[^\n|;&]{0,500}?[ \t](?:-a|--pass|--auth)(?:[ \t=]+|["'],[ \t]*))${notReference}${value}`,
+    String.raw`(\b(?:redis|valkey)-(?:cli|benchmark)\b[^\n|;&]{0,500}?[ \t"'](?:-a|--pass|--auth)(?:[ \t=]+|["'],[ \t]*))${notReference}${value}`,
     'g',
   ),
   // RFC 3986 user information
@@ -72,7 +72,7 @@ const patterns: readonly RegExp[] = [
   /((?:^|[\s"']))(#[0-9a-f]{64})\b/g,
   // Names that suggest a secret. `--auth secret:NAME/KEY` only says where the password is.
   new RegExp(
-    String.raw`((?<!-auth[ =])\b[\w.-]{0,64}(?:passwor[dt]|passwd|passphrase|secret|credentials?|api[_-]?key|private[_-]?key|access[_-]?token|REDISCLI_AUTH|_PASS|_PWD)["']?[ \t]*${assigns}[ \t]*)${notSwitch}${notReference}${value}`,
+    String.raw`((?<!-auth[ =])\b[\w.-]{0,64}(?:passwor[dt]|passwd|passphrase|secret|credentials?|api[_-]?key|private[_-]?key|access[_-]?token|REDISCLI_AUTH|_PASS|_PWD)(?:\\{0,3}["'])?[ \t]*${assigns}[ \t]*)${notSwitch}${notReference}${value}`,
     'gi',
   ),
 ];
@@ -95,13 +95,15 @@ export function valuesByPattern(text: string): readonly string[] {
   );
 }
 
+const inQuotes = /^(\\*["'])(.*)\1$/s;
+
 function quoted(found: string): string {
-  const mark = /^(["']).*\1$/s.exec(found)?.[1] ?? '';
+  const mark = inQuotes.exec(found)?.[1] ?? '';
   return `${mark}${redactionMark}${mark}`;
 }
 
 function unquoted(found: string): string {
-  return /^(["']).*\1$/s.test(found) ? found.slice(1, -1) : found;
+  return inQuotes.exec(found)?.[2] ?? found;
 }
 
 /** A pattern that matches this text alone. */

@@ -1,3 +1,4 @@
+import { withoutColours } from '../../expectations/log-lines.ts';
 import { describeError } from '../../model/errors.ts';
 import { type PodState, restartedContainer } from '../../model/kube/pod.ts';
 import type { PlacedPod, RunContext } from '../context.ts';
@@ -137,7 +138,7 @@ function save(context: LogContext, log: ContainerLog, faultId: string | null): v
   if ('text' in log) {
     const folder = faultId === null ? 'logs' : `logs/${faultId}-before`;
     const name = `${pod.name}.${container}${previous ? '.previous' : ''}.log`;
-    context.folder.write(`${folder}/${name}`, context.redact(log.text));
+    context.folder.write(`${folder}/${name}`, context.redact(withoutColours(log.text)));
     return;
   }
   const when = faultId === null ? '' : ` before ${faultId}`;

@@ -43,7 +43,8 @@ export function watchExitLogs(context: ExitLogContext): Disposable {
   const saveIfGone = (uid: string) => {
     if (pods.has(uid)) return;
     try {
-      for (const [name, log] of unsaved.get(uid) ?? []) folder.write(name, redact(log));
+      for (const [name, log] of unsaved.get(uid) ?? [])
+        folder.write(name, redact(withoutColours(log)));
     } catch {} // a full disk ends the run by itself
     unsaved.delete(uid);
   };

@@ -29,3 +29,8 @@ function eventsWith(text: string) {
 test('sentences are redacted at any depth, and nothing else is', () => {
   expect(eventsWith(secret).map((one) => redactEvent(one, redact))).toEqual(eventsWith('******'));
 });
+
+test('a monitored host, which a cause may quote, is redacted', () => {
+  const places = (host) => ({ kind: 'places', servers: [{ script: { monitor: [null, host] } }] });
+  expect(redactEvent(places(secret), redact)).toEqual(places('******'));
+});

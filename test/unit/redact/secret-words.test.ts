@@ -93,3 +93,34 @@ test.each([
 ])('with %j in a Secret, the part in %j is judged', (text, line, shown) => {
   expect(redactor(secretsOf(withFile(text, 'app'), []))(line)).toBe(shown);
 });
+
+test.each([
+  ['HOOK=https://hooks.example.com/t/blue-otter-canyon-42', 'blue-otter'],
+  ['NTFY=https://ntfy.example.com/k3j9x2a', 'k3j9x2a'],
+  ['SEED=https://tokenword@git.example.com', 'tokenword'],
+  ['abcd-efgh-ijkl-mnop=', 'efgh'],
+  ['ABCD-EFGH-IJKL-MNOP:QRST', 'EFGH'],
+])('the line %s of a file does not show %s', (line, part) => {
+  const redact = redactor(secretsOf(withFile(`A=1\n${line}\n`, 'app.env'), []));
+  expect(redact(`++ ${line}`)).not.toContain(part);
+});
+
+test.each([
+  ['hunter2', String.raw`bad\nhunter2`],
+  ['hunter2', 'pw%3Dhunter2'],
+  ['ab"cd<ef>9!x', `message="refused ab'cd<ef>9!x"`],
+])('the value %s does not show in %s', (value, line) => {
+  const redact = redactor(secretsOf(withFile(`A=1\nB='${value}'\n`, 'app.env'), []));
+  expect(redact(line)).not.toContain(value.slice(-5));
+});
+
+test.each([
+  String.raw`msg="login failed: password=\"VALUE\""`,
+  String.raw`{"body":"{\"password\":\"VALUE\",\"user\":\"\"}"}`,
+  String.raw`{"config":"requirepass \"VALUE\""}`,
+  String.raw`{"ran":"redis-cli -a \"VALUE\" ping"}`,
+  '["redis-cli","-h","kv","-a","VALUE"]',
+])('a password that the run does not know is hidden by its place in %s', (line) => {
+  const redact = redactor(secretsOf([], []));
+  expect(redact(line.replace('VALUE', '0dabe0ac327240bf'))).toBe(line.replace('VALUE', '******'));
+});

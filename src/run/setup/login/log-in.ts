@@ -42,11 +42,16 @@ export function awaitsLogin(object: KubeObject): boolean {
  */
 export async function withLiveSecrets<T extends RunContext>(context: T): Promise<T> {
   const { plan, setup, provider, signal } = context;
-  if (setup.login === undefined) return context;
+  const given = setup.objects.flatMap(({ kind, metadata }) =>
+    kind === 'Secret' ? metadata.name : [],
+  );
   const names = new Set([
     ...setup.objects.flatMap(secretReferences).map(({ name }) => name),
-    ...setup.objects.filter(({ kind }) => kind === 'Secret').map(({ metadata }) => metadata.name),
+    ...given,
   ]);
+  // A step or an operator may create a Secret, and a pod may log its values.
+  const lacksOne = !plan.setup.existing && names.size > new Set(given).size;
+  if (setup.login === undefined && !lacksOne) return context;
   const all = await provider.list('Secret', null, signal).catch(() => []);
   const liveSecrets = all.filter(({ metadata }) => names.has(metadata.name));
   context.onSetupChange?.({ plan, setup: { ...setup, liveSecrets } });
@@ -61,8 +66,8 @@ export async function withLiveSecrets<T extends RunContext>(context: T): Promise
  */
 export async function logIn(given: ObservedContext): Promise<ObservedContext> {
   const { login } = given.setup;
-  if (login === undefined) return given;
   const context = await withLiveSecrets(given);
+  if (login === undefined) return context;
   const { observer, provider, signal } = context;
   const objects = currentObjects(context.setup);
   const servers = serversIn(objects);

@@ -15,7 +15,7 @@ import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts'
 import { startObserver } from '../../../../../src/pod/observer/observer.ts';
 import type { ObservedContext } from '../../../../../src/run/context.ts';
 import { observerTokenIn } from '../../../../../src/run/setup/harness/access.ts';
-import { logIn } from '../../../../../src/run/setup/login/log-in.ts';
+import { logIn, withLiveSecrets } from '../../../../../src/run/setup/login/log-in.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
 import { followPods } from '../../../../../src/run/setup/start/deploy.ts';
 import { openObserver } from '../../../../../src/run/watch/observer-client.ts';
@@ -216,3 +216,25 @@ test('users with the same rights need --auth-user, and nothing more', async () =
   const { setup } = await loggedIn(ofUsers, users, { flags: { authUser: 'exporter' } });
   expect(setup).toMatchObject({ user: 'exporter', password: 'word-1' });
 });
+
+test.each([
+  ['a step created', [], false, 1],
+  ['the manifests have', [{ kind: 'Secret', metadata: { name: 'made' } }], false, undefined],
+  ['an existing set-up reads', [], true, undefined],
+])(
+  'without a question of login, a Secret that %s is read or not',
+  async (_, more, existing, count) => {
+    const containers = [{ name: 'a', envFrom: [{ secretRef: { name: 'made' } }] }];
+    const job = {
+      kind: 'Job',
+      metadata: { name: 'a' },
+      spec: { template: { spec: { containers } } },
+    };
+    const { setup } = await withLiveSecrets({
+      plan: { setup: { existing } },
+      setup: { objects: [job, ...more] },
+      provider: { list: async () => ['made', 'other'].map((name) => ({ metadata: { name } })) },
+    });
+    expect(setup.liveSecrets?.length).toBe(count);
+  },
+);
