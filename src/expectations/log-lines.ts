@@ -125,7 +125,9 @@ export function withoutColours(log: string): string {
 }
 
 function linesOf(log: string): readonly string[] {
+  // Redis quotes a refused line as it is, and a script often leaves redis-cli's CR in one.
   return log
+    .replaceAll(/^>>> '.*\r[^\n]*'$/gm, (line) => line.replaceAll('\r', '\\r'))
     .split(/\r\n?|\n/)
     .map((line) => line.trimEnd())
     .filter((line) => line !== '');

@@ -171,7 +171,8 @@ export const sentinelHostNames = remedy(
 export const announceHostName = remedy(
   { id: 'announce-host-name', title: byHostName },
   shell(
-    "# redis is the StatefulSet's headless Service",
+    '# needs Redis 6.2, and a StatefulSet whose headless Service has publishNotReadyAddresses: true',
+    `# each Sentinel needs ${hostNameLines.join(' and ')}`,
     'exec redis-server /conf/redis.conf --replica-announce-ip "$HOSTNAME.redis"',
   ),
   (setup) => announcing(setup, false),

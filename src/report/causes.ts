@@ -2,7 +2,7 @@ import { unknownCause } from '../checker/causes/catalogue.ts';
 import { reasonsOf } from '../checker/compose.ts';
 import { busyHostAdvice } from '../checker/flag-advice.ts';
 import type { Report } from '../model/report.ts';
-import type { Finding } from '../model/verdict/finding.ts';
+import { type Finding, isGuess } from '../model/verdict/finding.ts';
 import { subjectText } from '../model/verdict/subject.ts';
 import { equalityKey, furtherSubjects } from './equal-findings.ts';
 
@@ -27,7 +27,11 @@ export function causesOf(report: Report): readonly Cause[] {
   const deciding = checks.filter(({ verdict, expectedRed }) => verdict !== 'pass' && !expectedRed);
   const failed = deciding.filter(({ verdict }) => verdict === 'fail');
   const shown = failed.length > 0 ? failed : deciding;
-  const causes = grouped(shown, report);
+  const all = grouped(shown, report);
+  const isGuessed = ({ checks: [first] }: Cause) => first !== undefined && isGuess(first);
+  const isShown = ({ checks: [first] }: Cause) => first?.cause !== undefined && !isGuess(first);
+  // A short output has only the first cause.
+  const causes = all.some(isShown) ? all.toSorted((a, b) => +isGuessed(a) - +isGuessed(b)) : all;
   const excused = checks.filter(({ verdict, expectedRed }) => verdict !== 'pass' && expectedRed);
   const expected = grouped(excused, report).map(
     ({ text, checks }): Cause => ({

@@ -77,3 +77,12 @@ describe('why a sync failed', () => {
     expect(syncLines(start + log)).toEqual([]);
   });
 });
+
+test('a carriage return in a refused line is shown, and does not push out the reason', () => {
+  const banner = '*** FATAL CONFIG FILE ERROR ***\nReading the configuration file, at line 2\n';
+  const log = `${banner}>>> 'sentinel monitor m kv\r 6379 2'\nCan't resolve instance hostname.\n`;
+  expect(exitLines(log).slice(-2)).toEqual([
+    String.raw`>>> 'sentinel monitor m kv\r 6379 2'`,
+    "Can't resolve instance hostname.",
+  ]);
+});

@@ -154,7 +154,7 @@ function nameByService({ servers = [] }: CauseContext): Advice | null {
 export const replicationCauses = [
   {
     id: 'server-listed-twice',
-    checks: [...checksOfLink, 'no-ghosts'],
+    checks: [...checksOfLink, 'no-ghosts', 'topology-formed'],
     shownBy: 'A Sentinel lists one pod under two addresses',
     explanation:
       'The Sentinels know one server under two names, such as its host name and its address, and treat it as two. When they promote it they also make it a replica of itself, and then no server accepts writes',

@@ -56,7 +56,7 @@ export async function injectFault(
   const step = stepForTargets(context, planned, targets);
   const risk = await dataLossRisk(context, step, targets);
   if (risk !== null) throw new NoFaultTarget(risk);
-  if (number === plainDelete(plan, context.topology, recorder.events)) {
+  if (step !== planned || number === plainDelete(plan, context.topology, recorder.events)) {
     progress.say(
       'without a hold, as with `kubectl delete pod`: the pod may return before a failover',
     );

@@ -4,7 +4,7 @@ import { kubeletRestart } from '../../../expectations/kubelet-restart.ts';
 import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { podStartMs } from '../../../expectations/pod-start.ts';
 import { DeadlineError } from '../../../model/errors.ts';
-import { type FaultTarget, masteredShard } from '../../../model/fault.ts';
+import { defaultFault, type FaultTarget, masteredShard } from '../../../model/fault.ts';
 import { type FaultStep, isAimed, mayAimReturn } from '../../../model/fault-step.ts';
 import { NoFaultTarget, type TopologyContext } from '../../context.ts';
 import type { AimedFault, InjectedFault } from '../../injected-fault.ts';
@@ -15,15 +15,22 @@ function waitsForElection({ step }: AimedFault): boolean {
   return step.return !== undefined && step.return !== 'before-election';
 }
 
-/** The default faults aim at no pod that cannot be held, such as a Deployment's beside a StatefulSet. */
+/** The default faults hold no pod that cannot be held, such as a Deployment's beside a StatefulSet. */
 export function stepForTargets(
   { plan, recorder }: TopologyContext,
   step: FaultStep,
   targets: readonly FaultTarget[],
 ): FaultStep {
-  const canBeHeld = ({ uid }: FaultTarget): boolean =>
-    recorder.world.pods.get(uid)?.pod.owner?.kind === 'StatefulSet';
-  if (!isAimed(step) || !mayAimReturn(plan) || targets.every(canBeHeld)) return step;
+  const owners = targets.map(({ uid }) => recorder.world.pods.get(uid)?.pod.owner?.kind);
+  const isUsualHold =
+    step.fault === defaultFault &&
+    step.hold !== 'none' &&
+    step.awayMs === null &&
+    !plan.faults.steps;
+  const mustBePlain = isAimed(step)
+    ? mayAimReturn(plan) && owners.some((kind) => kind !== 'StatefulSet')
+    : isUsualHold && owners.includes('ReplicaSet');
+  if (!mustBePlain) return step;
   const { return: _, ...plain } = step;
   return { ...plain, hold: 'none' };
 }
