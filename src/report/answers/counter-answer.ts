@@ -10,10 +10,12 @@ export function counterText({ key, before, after }: Counter): { answer: string; 
     old && next && old !== next
       ? `from ${old} to the new master ${next}`
       : `across the fault${old && next ? `, on ${old}` : ''}`;
+  // The name of a key that the run made up tells a reader nothing.
+  const name = key.startsWith('rkc:') ? "the load's counter" : key;
   const turn = after.value > before.value ? 'went on' : 'went back';
   return {
     answer: `${amount(before.value)} → ${amount(after.value)}`,
-    more: `${key} ${turn} ${where}`,
+    more: `${name} ${turn} ${where}`,
   };
 }
 

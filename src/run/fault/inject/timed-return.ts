@@ -26,7 +26,8 @@ export function stepForTargets(
     step.fault === defaultFault &&
     step.hold !== 'none' &&
     step.awayMs === null &&
-    !plan.faults.steps;
+    !plan.faults.steps?.length &&
+    !plan.setup.existing;
   const mustBePlain = isAimed(step)
     ? mayAimReturn(plan) && owners.some((kind) => kind !== 'StatefulSet')
     : isUsualHold && owners.includes('ReplicaSet');

@@ -26,7 +26,7 @@ test('a counter that went on has its values with the old and the new master', ()
 });
 
 test('a counter whose master came back empty went back', () => {
-  expect(shown(checked(storedRun('wiped-sentinel')), 'counter')).toMatch(/→ \d: \S+ went back/);
+  expect(shown(checked(storedRun('wiped-sentinel')), 'counter')).toMatch(/→ \d: .+ went back/);
 });
 
 test('there is no counter where no write was acknowledged after the fault', () => {

@@ -10,5 +10,9 @@ test.each([
 ])('a default fault on the pod of a %s, with %j, has the hold %s', (kind, more, hold) => {
   const recorder = { world: { pods: new Map([['u', { pod: { owner: { kind } } }]]) } };
   const step = { fault: 'master-delete', hold: 'auto', awayMs: null, ...more };
-  expect(stepForTargets({ plan, recorder }, step, [{ uid: 'u' }]).hold).toBe(hold);
+  expect(
+    stepForTargets({ plan: { ...plan, faults: { ...plan.faults, steps: [] } }, recorder }, step, [
+      { uid: 'u' },
+    ]).hold,
+  ).toBe(hold);
 });
