@@ -1,6 +1,7 @@
+import type { PodState } from '../../model/kube/pod.ts';
 import type { CheckExemption } from '../../model/verdict/exemption.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { livePods } from '../../topology/state.ts';
+import { livePods, podUidOf } from '../../topology/state.ts';
 import { shortened } from '../evidence.ts';
 import { isClaimed } from '../expectations.ts';
 import { stalledDuring } from '../guards/host-stalls.ts';
@@ -165,7 +166,13 @@ function line({ pod, up, role, error }: Scrape, serverRole: string): string {
 /** Servers whose exporter was not asked after a fault. */
 export function missingMetrics(run: RunIndex): readonly string[] {
   const exporters = exportersOf(run);
-  const containers = new Map([...exporters].map((name) => [name.split('/')[0], name]));
+  const containers = new Map(
+    [...exporters].map((name) => [name.split('/')[0], name.split('/')[1]]),
+  );
+  // The pods of a base have no exporter before the upgrade that adds one.
+  const everAsked = new Set(ofKind(run.events, 'metrics').map(({ uid }) => podUidOf(uid)));
+  const predatesExporter = ({ name, uid, containers: own }: PodState): boolean =>
+    !everAsked.has(uid) && own.length > 0 && own.every((one) => one.name !== containers.get(name));
   return run.faults
     .filter(({ injectedUs }) => injectedUs !== null)
     .flatMap((fault) => {
@@ -173,7 +180,7 @@ export function missingMetrics(run: RunIndex): readonly string[] {
         scrapesAfter(run, fault, exporters).map(({ said: scrape }) => scrape.uid),
       );
       return livePods(fault.after)
-        .filter(({ name, uid }) => containers.has(name) && !asked.has(uid))
+        .filter((pod) => containers.has(pod.name) && !predatesExporter(pod) && !asked.has(pod.uid))
         .map(({ name }) => `what the exporter of ${name} says after the fault`);
     });
 }

@@ -222,7 +222,7 @@ function overBudget(outage: LoadOutages, overrun: Overrun<WriteGap & Outage>): F
     );
   return {
     ...finding(outage, 'fail', `longest: ${longest}`, [...hopeless, ...lines]),
-    headline: `A write outage of ${formatMs(lengthMs(worst))}${partsText(outage, worst)} exceeded the budget of ${formatMs(budgetMs)}`,
+    headline: `A write outage of ${formatMs(lengthMs(worst))}${partsText(outage, worst)} ${formatMs(lengthMs(worst)) === formatMs(budgetMs) ? 'just ' : ''}exceeded the budget of ${formatMs(budgetMs)}`,
     ...(symptom ? { symptoms: [symptom] } : {}),
     ...(hasEnded && { neededBudgetMs: Math.ceil(countedMs(outage, worst)) }),
     ...overrun.conditions,

@@ -52,6 +52,22 @@ const spareReplica: Advice = {
   at: atSetting('min-replicas-to-write'),
 };
 
+/** A shorter repl-diskless-sync-delay alone would also open the fence of a master that is being replaced. */
+const failOverInstead: Advice = {
+  summary:
+    'Let a restarted master wait until a replica has taken over, as the hardened set-ups do, or raise the budget by the repl-diskless-sync-delay that postpones each full sync',
+  at: inWorkload,
+  inVictim: true,
+};
+
+function isFencedAfterRestart({ promoted, diagnosis, fault }: CauseContext): boolean {
+  const [most] = diagnosis.errors.toSorted((a, b) => b.count - a.count);
+  const isOfVictim = fault?.targets.some(({ pod }) => most?.pods.includes(pod)) === true;
+  return (
+    !promoted && most?.name === 'NOREPLICAS' && isOfVictim && traitsOf(fault.name).ends === 'exit'
+  );
+}
+
 const lowerTimeout = 'Lower the timeout after which a master counts as down, or raise the budget';
 
 /** Where the servers' own count of errors says what the app meets, only that remedy is left. */
@@ -97,11 +113,16 @@ export const outageCauses = [
   {
     id: 'master-needs-replica',
     checks,
-    shownBy: 'The master kept running, and answered NOREPLICAS while its replica was down',
+    shownBy: 'The master kept its role, and answered NOREPLICAS while it had no replica in sync',
     explanation:
       'The master rejects writes while a replica is missing (min-replicas-to-write), so the shard is down for as long as the replica is',
-    matches: anySymptom('no-writes-without-replica'),
+    matches: (symptoms, context) =>
+      has(symptoms, 'no-writes-without-replica') ||
+      (symptoms.length === 0 &&
+        isFencedAfterRestart(context) &&
+        'Here the master restarted, and refused writes until its replicas had synced again'),
     fix: spareReplica,
+    narrow: (_, __, symptoms) => (symptoms.length === 0 ? failOverInstead : null),
   },
   {
     id: 'full-coverage-required',

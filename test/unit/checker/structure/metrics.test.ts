@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { worldAt } from '../../../../src/checker/run-index.ts';
 import { metricsFinding, missingMetrics } from '../../../../src/checker/structure/metrics.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
-import { worldOf } from '../../topology/replication-world.ts';
+import { podOf, worldOf } from '../../topology/replication-world.ts';
 import { check, failedChecks, judge } from '../judging.ts';
 import type { ScriptOptions } from '../script.ts';
 import { indexedFault } from '../small-index.ts';
@@ -192,4 +192,18 @@ describe('the only exporter, beside the master,', () => {
     const run = bareIndex(events, { faults: [indexedFault({ after: worldOf(), ...change })] });
     expect([metricsFinding(run)?.verdict, missingMetrics(run).length]).toEqual([verdict, missing]);
   });
+
+  test.each([
+    ['redis', 0],
+    ['exporter', 1],
+  ])(
+    'that an upgrade adds is missed before it in a pod with the container %s: %d',
+    (name, missing) => {
+      const after = worldOf(0, { pods: [podOf(0, { containers: [containerOf({ name })] })] });
+      const run = bareIndex([scrape({ faultId: 'f2', uid: 'new' })], {
+        faults: [indexedFault({ after })],
+      });
+      expect(missingMetrics(run)).toHaveLength(missing);
+    },
+  );
 });
