@@ -100,9 +100,9 @@ function valuesIn(line: string, isProgram: boolean): readonly string[] {
   const assigned = bare.includes('://') ? [] : (bare.match(/(?<==)[^\s;"']+/g) ?? []);
   // A shell splits a phrase at its spaces, and takes all but the first word for a command.
   const split = isAssignment && !bare.includes('$') ? phraseParts(bare) : [];
-  // With so short a value, the key may be the credential.
+  // A token may look like a key without a value, or like `KEY:TAIL`.
   const isOneToken =
-    data.length >= minTokenLength && !/\s/.test(data) && value.length < minWordLength;
+    !isAssignment && data.length >= minTokenLength && /^[\w.-]+(?:=+|:[a-z]\w{0,4})$/i.test(data);
   return [
     ...wholes,
     ...urlParts(data),
@@ -114,11 +114,16 @@ function valuesIn(line: string, isProgram: boolean): readonly string[] {
   ];
 }
 
-/** A URL's login, path and query may each be a credential, as a webhook's are. */
+/**
+ * A URL's login and path may be credentials, as a webhook's are. A path of one plain word stays, and a
+ * login counts only with its `@`, because either is often the name of a database or a host too.
+ */
 function urlParts(line: string): readonly string[] {
-  return [...line.matchAll(/:\/\/(?:([^\s/@]*)@)?[^\s/?"']*\/?([^\s"']*)/g)].flatMap(
-    ([, login = '', rest = '']) => [login, rest, rest.split('?')[0]?.split('/').at(-1) ?? ''],
-  );
+  const urls = line.matchAll(/:\/\/([^\s/@,;:]*@)?[^\s/?"',;]*\/?([^\s"',;<>\])]*)/g);
+  return [...urls].flatMap(([, login = '', rest = '']) => [
+    login,
+    ...[rest, rest.split('?')[0]?.split('/').at(-1) ?? ''].filter((one) => !/^[a-z]+$/.test(one)),
+  ]);
 }
 
 function phraseParts(value: string): readonly string[] {

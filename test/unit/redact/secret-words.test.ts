@@ -70,6 +70,10 @@ test.each([
   ['hint: the directive takes two arguments', 'Bad directive or wrong number of arguments'],
   ['requirepass $CACHE_LOGIN', 'cannot expand $CACHE_LOGIN'],
   ['on_error: denied', 'Permission denied'],
+  ['REDIS_SENTINEL_PORT=26380', '+ export REDIS_SENTINEL_PORT=26380'],
+  ['URL=https://a.example.com/oauth/authentication', 'authentication failed'],
+  ['DB=postgres://postgres@db:5432/orders', 'postgres has no database "orders"'],
+  ['URL=sentinel://watch-a:26379;sentinel://watch-c:26379', 'cannot reach watch-c:26379'],
   ['#!/bin/sh\necho "cannot reach anybody"', 'cannot reach anybody'],
 ])('with %j in a Secret, a log still says %j', (text, shown) => {
   const redact = redactor(secretsOf(withFile(`${text}\n\nport 6379\n`, 'file'), []));
@@ -98,6 +102,8 @@ test.each([
   ['HOOK=https://hooks.example.com/t/blue-otter-canyon-42', 'blue-otter'],
   ['NTFY=https://ntfy.example.com/k3j9x2a', 'k3j9x2a'],
   ['SEED=https://tokenword@git.example.com', 'tokenword'],
+  ['urls: [https://n.example.com/kiwi-pager, https://n.example.com/a]', 'kiwi-pager'],
+  ['<url>https://n.example.com/kiwi-pager</url>', 'kiwi-pager'],
   ['abcd-efgh-ijkl-mnop=', 'efgh'],
   ['ABCD-EFGH-IJKL-MNOP:QRST', 'EFGH'],
 ])('the line %s of a file does not show %s', (line, part) => {

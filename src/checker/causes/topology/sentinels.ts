@@ -303,7 +303,7 @@ function wrongMonitor({ world, servers = [] }: CauseContext): { seen: string; fi
     };
   // A Sentinel has no address for a name that it has never resolved.
   if (!lost.some(({ ip }) => ip === '')) return null;
-  const name = servers.flatMap(({ script }) => script?.monitor?.[1] ?? [])[0] ?? 'the host';
+  const name = servers.flatMap(({ script }) => script?.monitor?.[1] ?? [])[0] || 'the host';
   const data = servers.find(({ kind, podDomain }) => kind === 'data' && podDomain?.isHeadless);
   const example = data ? `, such as ${data.workload.name}-0.${data.podDomain?.name}` : '';
   return {
