@@ -302,11 +302,14 @@ function explained(
     const caused = withCause({ ...finding, ...(seen && { seen }) }, context);
     // A failure that a host stall leaves open has lost its symptoms.
     const withSymptoms = finding.verdict === 'fail' ? finding : (observed[index] ?? finding);
-    return withDiagnostics(
+    const described = withDiagnostics(
       caused,
       { ...diagnosisFor(run, finding, context), repeats: context.repeats ?? [] },
-      [...evidenceOfCause(withSymptoms, context), ...expectedAndSeen(caused)],
+      evidenceOfCause(withSymptoms, context),
     );
+    // A quoted log is more decisive, and a short output has only the first two entries.
+    const diagnostics = (described.diagnostics ?? []).toSpliced(1, 0, ...expectedAndSeen(caused));
+    return { ...described, ...(diagnostics.length > 0 && { diagnostics }) };
   });
   return all.map((finding) => withSharedCause(finding, all));
 }
