@@ -189,7 +189,7 @@ export function expectedAndSeen({
   evidence,
 }: Finding): readonly Diagnostic[] {
   if (!fix || !isNoFix(fix)) return [];
-  const details = evidence.filter((line) => !observed.includes(line)).slice(0, maxDetails);
+  const details = evidence.slice(1, 1 + maxDetails);
   const lines = [`expected: ${expected}`, `found:    ${observed}`, ...details];
   return [{ kind: 'expected', summary: 'another state than the check expects', lines }];
 }

@@ -40,6 +40,9 @@ export function counterAcross(
   const turn =
     changed > 0 ? changed : pausesUs.indexOf(pausesUs.reduce((a, b) => Math.max(a, b), 0));
   if (turn <= 0 || endOf(writes[turn]) < fault.beginUs) return {};
+  // If writes never resumed, the longest pause between two of them is not the outage.
+  const silentUs = Math.min(fault.endUs, run.load?.toUs ?? 0) - endOf(writes.at(-1));
+  if (changed <= 0 && silentUs > (pausesUs[turn] ?? 0)) return {};
   const side = (at: number, from: number, pick: (...values: number[]) => number) => {
     const near = writes.slice(Math.max(0, from), from + maxOverlap);
     const own = near.filter((index) => acknowledgedBy(history, index) === servers[at]);

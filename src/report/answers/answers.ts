@@ -239,7 +239,7 @@ function writeOutage(report: Report): AnswerBody {
       ...markTexts(report, rto),
       ...outageCaveats(report, rto),
       outcome,
-      ...(rto.heldMs === null ? holdTexts(report) : []),
+      ...(rto.heldMs === null && rto.atLeast !== 'never-ended' ? holdTexts(report) : []),
       ...withoutElection(report),
     ].join('; '),
   };

@@ -27,5 +27,8 @@ export function counterAnswer(
   const shown = all.find(({ before, after }) => after.value <= before.value) ?? all[0];
   if (!shown) return null;
   const { answer, more } = counterText(shown);
-  return { answer, more: all.length > 1 ? `${more} (${shown.id})` : more };
+  return {
+    answer,
+    more: faults.some(({ id }) => id !== shown.id) ? `${more} (${shown.id})` : more,
+  };
 }

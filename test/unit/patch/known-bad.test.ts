@@ -60,12 +60,7 @@ const added: Readonly<Record<string, string | null>> = {
 const left: Readonly<Record<string, readonly (string | undefined)[]>> = {
   'every-address': ['all-addresses-changed'],
   'full-coverage': ['replica-has-old-master-address'],
-  'sentinel-quorum-of-all': [
-    undefined,
-    'replica-follows-dead-master',
-    'no-promotion',
-    'sentinel-failover-missing',
-  ],
+  'sentinel-quorum-of-all': [undefined, 'no-promotion', 'sentinel-failover-missing'],
   'sentinel-naive-proxy': ['routed-to-old-master'],
 };
 const inManifests = entries.filter(({ app }) => app === undefined);

@@ -38,6 +38,10 @@ test('there is no counter where no write was acknowledged after the fault', () =
   expect(shown(checked({ ...stored, operations }), 'counter')).toBeUndefined();
 });
 
+test('a counter that stopped for good did not go on, although it was written as the pods stopped', () => {
+  expect(shown(checked(knownBadRun('all-pods')), 'counter')).toBeUndefined();
+});
+
 test.each([
   ['control-held', true],
   ['control-natural', false],
