@@ -49,7 +49,11 @@ function expectReading(
 /** A name, what the output must say, and the scripts that plant and remove the defect. */
 type Defect = readonly [string, RegExp, () => string, () => string];
 
-function describeDefects(namespace: string, prepare: () => void, defects: readonly Defect[]): void {
+function describeDefects(
+  namespace: string,
+  prepare: () => unknown,
+  defects: readonly Defect[],
+): void {
   // One node holds all pods.
   const ignore = 'redis-k8s-chaos/lint-ignore=servers-placed-together';
   const expectHealthy = (login?: string[]) =>
@@ -58,7 +62,7 @@ function describeDefects(namespace: string, prepare: () => void, defects: readon
     beforeAll(async () => {
       installHardened(cluster, workspace.dir, namespace);
       sh(`kubectl annotate statefulset --all ${ignore}`);
-      prepare();
+      await prepare();
       await expectHealthy();
     });
     afterAll(() => void sh('kubectl delete statefulset,pod --all --grace-period=0 --force'));
@@ -163,10 +167,11 @@ describe.skipIf(lab.missing !== null || !hasKubectl)('the least user', { tags: '
   const others = () => nodes.filter((pod) => pod !== first);
   const ownId = (pod: string) => sh(inPods([pod], 'redis-cli cluster myid'));
   const ipOf = (pod: string) => sh(`kubectl get pod ${pod} -o jsonpath='{.status.podIP}'`);
-  describeDefects('cluster-hardened', () => {
+  describeDefects('cluster-hardened', async () => {
     sh(inPods(nodes, `redis-cli ${serverAcl}`));
     const ownsKey = (pod: string) => sh(inPods([pod], 'redis-cli set b 1')) === 'OK';
-    first = nodes.find(ownsKey) ?? '';
+    // A new cluster takes writes only once its replicas have synced.
+    first = await vi.waitUntil(() => nodes.find(ownsKey), { timeout: 60_000, interval: 500 });
     address = ipOf(first);
     const infoOf = (pod: string) => sh(inPods([pod], 'redis-cli info replication'));
     replica = others().find((pod) => infoOf(pod).includes(`master_host:${address}\r`)) ?? '';
