@@ -647,7 +647,7 @@ export type ChangeResult = {
     readonly evidence: ReadonlyArray<string>;
     readonly seen?: ReadonlyArray<string> | undefined;
     readonly diagnostics?: ReadonlyArray<{
-      readonly kind: "address" | "blocked" | "errors" | "exit" | "sync";
+      readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "repeated" | "sync";
       readonly summary: string;
       readonly lines: ReadonlyArray<string>;
     }> | undefined;
@@ -816,7 +816,7 @@ export type CheckResult = {
   readonly evidence: ReadonlyArray<string>;
   readonly seen?: ReadonlyArray<string> | undefined;
   readonly diagnostics?: ReadonlyArray<{
-    readonly kind: "address" | "blocked" | "errors" | "exit" | "sync";
+    readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "repeated" | "sync";
     readonly summary: string;
     readonly lines: ReadonlyArray<string>;
   }> | undefined;
@@ -1472,6 +1472,18 @@ export type Report = {
       readonly endpointMs: null | number;
       readonly podReadyMs: null | number;
       readonly redundantMs: null | number;
+    };
+    readonly releasedMs?: number | undefined;
+    readonly counter?: undefined | {
+      readonly key: string;
+      readonly before: {
+        readonly value: number;
+        readonly pod?: string | undefined;
+      };
+      readonly after: {
+        readonly value: number;
+        readonly pod?: string | undefined;
+      };
     };
     readonly survivingGap?: undefined | {
       readonly key: null | string;

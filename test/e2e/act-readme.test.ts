@@ -1,13 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -17,8 +9,7 @@ import { findLab } from './lab.ts';
 
 /**
  * Goal: the README's workflow passes on kind under the README's command, both as printed. Method: an
- * `.actrc` maps the remote actions to local folders. The upload is a stand-in that only looks for the
- * report, unless RKC_UPLOAD_ARTIFACT names a checkout of that action.
+ * `.actrc` maps the remote actions to local folders. The upload fails if act does not skip it.
  */
 
 const root = join(import.meta.dirname, '../..');
@@ -35,16 +26,15 @@ test.skipIf(missing !== null)("the README's workflow", { tags: 'nightly' }, asyn
   using action = await openActionCopy();
   const scratch = mkdtempSync(join(tmpdir(), 'rkc-act-'));
   onTestFinished(() => rmSync(scratch, { recursive: true, force: true }));
-  const [cwd, standIn] = ['repository', 'upload'].map((name) => join(scratch, name));
-  const upload = process.env.RKC_UPLOAD_ARTIFACT ?? standIn;
+  const [cwd, upload] = ['repository', 'upload'].map((name) => join(scratch, name));
   const [ours, theirs] = ['redis-k8s-chaos', 'upload-artifact'].map(
     (name) => new RegExp(`\\S+/${name}@\\S+`).exec(workflow)[0],
   );
   const files = {
     'repository/.github/workflows/chaos.yml': workflow,
-    'repository/.actrc': `--local-repository ${ours}=${action.dir}\n--local-repository ${theirs}=${upload}\n--artifact-server-addr 127.0.0.1\n`,
+    'repository/.actrc': `--local-repository ${ours}=${action.dir}\n--local-repository ${theirs}=${upload}\n`,
     'upload/action.yml': 'inputs: {path: {}}\nruns: {using: node24, main: main.cjs}\n',
-    'upload/main.cjs': "require('node:fs').statSync(process.env.INPUT_PATH + '/report.html');\n",
+    'upload/main.cjs': 'process.exitCode = 1;\n',
   };
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(join(scratch, path, '..'), { recursive: true });
@@ -62,5 +52,4 @@ test.skipIf(missing !== null)("the README's workflow", { tags: 'nightly' }, asyn
   expect(output).toMatch(/PASS\b.*Master/);
   expect(output).toContain('cluster on kind');
   expect(exitCode, output).toBe(0);
-  expect(existsSync(join(cwd, 'artifacts/1'))).toBe(upload !== standIn);
 });

@@ -72,10 +72,6 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
   ],
   'docker build -t example-celery:1 .': ['examples/celery/app.yaml', 'image: example-celery:1'],
   'npm run test:known-bad': ['test/integration/faults/known-bad.test.ts', 'testKnownBad'],
-  'act push -P ubuntu-latest=-self-hosted --artifact-server-path artifacts': [
-    'test/e2e/act-readme.test.ts',
-    '^act push',
-  ],
   'act push -P ubuntu-latest=-self-hosted': ['test/e2e/action-copy.ts', "'push'"],
   'act push -P ubuntu-latest=catthehacker/ubuntu:act-latest': ['test/e2e/action-copy.ts', "'push'"],
   'git switch --detach main && git merge --no-ff BRANCH': [
