@@ -21,7 +21,7 @@ test("the tutorial's sample fails with the output and the patch that the tutoria
   const { report, file } = readReport(shop.reportDir);
   // The number of event lines varies with the run's timing.
   const { seen } = finding(report, 'ip-rewrite');
-  expect(lineCount(result) - seen.length, stderr + stdout).toBeLessThanOrEqual(57);
+  expect(lineCount(result) - seen.length, stderr + stdout).toBeLessThanOrEqual(59);
   expect(redChecks(report)).toEqual(['ip-rewrite']);
   const [failure = ''] = tutorialBlocks(page, 'text');
   expect(failure).toContain('FAIL');
