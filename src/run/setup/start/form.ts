@@ -2,35 +2,28 @@ import { unsettledSymptoms } from '../../../checker/structure/start/start-sympto
 import { formedWithinMs } from '../../../expectations/green-within.ts';
 import { startAllowance } from '../../../expectations/start-allowance.ts';
 import { formatMs } from '../../../model/duration.ts';
-import { DeadlineError, InfrastructureError, UsageError } from '../../../model/errors.ts';
-import { domainOf } from '../../../model/kube/placement.ts';
+import { DeadlineError, UsageError } from '../../../model/errors.ts';
 import type { StartSymptom } from '../../../model/verdict/symptom.ts';
 import type { Violation } from '../../../model/verdict/violation.ts';
-import { type Address, authorityOf } from '../../../redis/address.ts';
-import { cliTlsArguments, tlsFilesQuestion } from '../../../redis/cli-tls.ts';
 import { owningResource } from '../../../source/parts/operators.ts';
 import { cannotFormItself, formsItself, workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { type Former, formerOf } from '../../../topology/form.ts';
-import { isOfServers, livePods, podUidOf } from '../../../topology/state.ts';
+import { isOfServers, livePods } from '../../../topology/state.ts';
 import { type ObservedContext, SetupBroken, type TopologyContext } from '../../context.ts';
 import { probeOtherPorts } from '../../find/ask-servers.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
-import { untilAnswered } from '../../watch/until-answered.ts';
-import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
+import { sentinelServers } from '../../watch/world.ts';
 import { operatorErrorText } from '../steps/operator-logs.ts';
+import { createCluster } from './create-cluster.ts';
 import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
-import { readLayout } from './placement.ts';
 import { withoutPresumedServers } from './presumed-servers.ts';
 import { recordLogs, throwIfFormingPodFailed, throwIfNeverStarts, watchStarts } from './ready.ts';
-import { endedServer } from './start-failure.ts';
 import { watchRefusals, whyUnobservable } from './unobservable.ts';
 
 /** Nodes that know only themselves for this long will not form a cluster on their own. */
 const selfFormTimeoutMs = 15_000;
 /** How long a running server may take to answer before the problem counts as permanent. */
 const answerTimeoutMs = 30_000;
-/** How long a Service may take to route to a running pod. */
-const routingTimeoutMs = 10_000;
 
 type FormedBy = 'tool' | 'self' | 'already';
 
@@ -117,76 +110,6 @@ async function chooseFormer(context: TopologyContext, former: Former | null): Pr
 function operatorResource({ setup, recorder }: ObservedContext): string | null {
   const pods = livePods(recorder.world);
   return pods.flatMap((pod) => owningResource(setup.objects, pod) ?? [])[0] ?? null;
-}
-
-async function createCluster(context: TopologyContext, former: Former) {
-  const members = [...redisServers(context)].sort((a, b) =>
-    a.pod.localeCompare(b.pod, 'en', { numeric: true }),
-  );
-  const meetAddress = await meetAddressOf(context, former, members[0]);
-  const layout = await readLayout(context);
-  const formed = former.form({
-    provider: context.provider,
-    members: members.map(({ pod, uid, container, ip, port }, index) => {
-      const node = context.recorder.world.pods.get(podUidOf(uid))?.pod.nodeName ?? null;
-      const address = (index === 0 ? meetAddress : null) ?? { host: ip, port };
-      const zone = domainOf(layout, 'zone', node);
-      return { pod, container, ip: address.host, port: address.port, node, zone };
-    }),
-    replicas: context.plan.setup.clusterReplicas,
-    tls: await tlsArguments(context, members[0]),
-    password: context.setup.password,
-    user: context.setup.user,
-    timeoutMs: formedWithinMs(context.plan.assert, { podMs: 0 }),
-    signal: context.signal,
-  });
-  return formed.catch(async (error: unknown) => {
-    if (error instanceof InfrastructureError) await throwIfServerExited(context, error);
-    throw error;
-  });
-}
-
-/** The address that the other nodes use to MEET the first one; null while it has no view. */
-async function meetAddressOf(
-  { clock, signal, observer, recorder }: TopologyContext,
-  former: Former,
-  first: RedisServer | undefined,
-): Promise<Address | null> {
-  const server = first && recorder.world.views.get(first.uid)?.server;
-  if (!first || !server) return null;
-  const untilUs = clock.nowUs() + routingTimeoutMs * 1000;
-  return former.meetingPlace({ host: first.ip, port: first.port }, server, async (at, argv) => {
-    const { reply } = await untilAnswered({ clock, signal, untilUs }, async () => {
-      const answer = await observer.ask(authorityOf(at), argv);
-      return answer.ok
-        ? { reply: answer.reply, error: null }
-        : { reply: null, error: answer.error };
-    });
-    return reply;
-  });
-}
-
-/** The TLS options for redis-cli in the pod from which the cluster is formed; empty without TLS. */
-async function tlsArguments(
-  { observer, setup }: TopologyContext,
-  server: RedisServer | undefined,
-): Promise<readonly string[]> {
-  if (!setup.tls || server === undefined) return [];
-  const answer = await observer.ask(server.address, tlsFilesQuestion);
-  return cliTlsArguments(answer.ok ? answer.reply : null);
-}
-
-/**
- * @throws SetupBroken when a server has ended meanwhile, because that explains why no command could
- * run in its pod
- */
-async function throwIfServerExited(context: ObservedContext, cause: Error): Promise<void> {
-  for (const pod of livePods(context.recorder.world)) {
-    const ended = endedServer(pod);
-    if (ended === null) continue;
-    await recordLogs(context, pod);
-    throw new SetupBroken(`pod ${pod.name}: ${ended.text}`, { ...ended.ofSetup, cause });
-  }
 }
 
 /**

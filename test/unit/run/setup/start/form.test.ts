@@ -133,6 +133,49 @@ test('the tool forms at once a cluster that nothing else can form', async () => 
   expect(said).toEqual([]);
 });
 
+describe('redis-cli is killed while it creates the cluster', () => {
+  /** The status of the first pod changes a second after the kill. */
+  const formedFinding = async (name: string, change: object) => {
+    const { stage, judged } = unformed(statefulSet, [workload(false)]);
+    const pod = { ...podState(0, ipOf(0)), owner: statefulSet };
+    const containers = [...pod.containers, { ...pod.containers[0], name: 'exporter' }];
+    const report = (all) =>
+      stage.recorder.record({ kind: 'pod', part: 'redis', pod: { ...pod, containers: all } });
+    report(containers);
+    const { sleep } = stage.clock;
+    stage.clock.sleep = async (ms) => {
+      await sleep(ms);
+      if (stage.clock.nowUs() >= 1_000_000)
+        report(containers.map((one) => (one.name === name ? { ...one, ...change } : one)));
+    };
+    stage.provider.logs = async () => '';
+    stage.provider.exec = async () => ({
+      exitCode: 137,
+      stdout: Buffer.from(''),
+      stderr: Buffer.from(''),
+    });
+    await expect(form(stage)).rejects.toMatchObject({ name: 'SetupBroken' });
+    return judged().findings[0];
+  };
+  const restarted = { restarts: 1, lastExit: { reason: 'Completed', exitCode: 0 } };
+
+  test.each([
+    ['is down', { state: 'terminated', ready: false, reason: 'Completed', exitCode: 0 }],
+    ['runs again', restarted],
+  ])('the exit of a server that %s is the cause', async (_, change) => {
+    expect(await formedFinding('redis', change)).toMatchObject({
+      observed: expect.stringContaining('redis-0/redis exited meanwhile (Completed, exit code 0'),
+      cause: { id: 'container-exits-cleanly' },
+    });
+  });
+
+  test("a sidecar's exit is no cause", async () => {
+    const found = await formedFinding('exporter', restarted);
+    expect(found.observed).toContain('did not succeed: --cluster create exited 137');
+    expect(found.cause?.id).not.toBe('container-exits-cleanly');
+  });
+});
+
 test('nodes that already know each other, as from a volume, are left alone', async () => {
   const { stage, commands } = unformed(statefulSet, [workload(false)], { operatorFormsAtMs: 1000 });
   stage.recorder.record(viewEvent(0, 0, now, undefined));
