@@ -159,17 +159,19 @@ async function prepare(setup) {
   // An old snapshot is there, as in production.
   site.ask(['SAVE'], master);
   const rows = dataRows(setup);
-  site.ask(
-    rows.map(([write]) => write),
-    master,
-  );
+  const write = () =>
+    site.ask(
+      rows.map(([command]) => command),
+      master,
+    );
   const read = () =>
     site.ask(
       rows.map((row) => row[1]),
       master,
     );
   const data = rows.map((row) => row[2]);
-  expect(read()).toEqual(data);
+  // A new cluster refuses writes for a moment, although its replicas are linked.
+  await expect.poll(() => write() && read(), slowly).toEqual(data);
   const paste = openTerminal(site.env);
   const { oldPassword = password } = setup;
   /** @returns the steps that did not end with their line, each with its output */
