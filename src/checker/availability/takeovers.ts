@@ -1,6 +1,7 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { momentText } from '../../model/duration.ts';
 import type { NodeView, ServerView } from '../../model/view.ts';
+import { successorOf } from '../../topology/successor.ts';
 import { type IndexedFault, ofKind, type RunIndex, type Takeover } from '../run-index.ts';
 
 /**
@@ -23,10 +24,15 @@ export function takeovers({
   // A victim that comes back believes to be the master until it learns otherwise.
   const aimedAt = (view: NodeView, atUs: number, among: readonly IndexedFault[]) =>
     among.some(
-      ({ targets, beginUs, endUs }: IndexedFault) =>
+      ({ targets, beginUs, endUs, after, expectation }: IndexedFault) =>
         beginUs <= atUs &&
         atUs <= endUs &&
-        targets.some((target) => target.pod === view.pod || topology.isTarget(view, target)),
+        targets.some(
+          (target) =>
+            target.pod === view.pod ||
+            topology.isTarget(view, target) ||
+            successorOf(topology, after, target, expectation)?.uid === view.uid,
+        ),
     );
   return ofKind(events, 'view').flatMap(({ atUs, view }) => {
     const { uid, pod, server } = view;

@@ -4,6 +4,9 @@ import { evaluate } from '../../../../src/checker/evaluate.ts';
 import { indexEvidence } from '../../../../src/checker/index-evidence.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
+import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
+import { serverView } from '../../topology/replication-world.ts';
+import { deployedMaster } from '../deployed-master.ts';
 import { evidenceOf, type RunName, type StoredRun, storedRun } from './stored-run.ts';
 
 /**
@@ -27,7 +30,27 @@ test('an unexplained failover is that of a running master, not of a returning vi
   expect([...replaced('cluster'), ...replaced('sentinel'), ...replaced('two-masters')]).toEqual([]);
 });
 
-test('it begins when the successor takes over, even if the old master reports it first', () => {
+test("a Deployment's new pod is the returning victim, although it has another name", () => {
+  const { fault, again } = deployedMaster;
+  const demoted = (view) =>
+    takeovers({
+      events: [
+        { kind: 'view', atUs: fault.beginUs + 1, view },
+        {
+          kind: 'view',
+          atUs: fault.beginUs + 2,
+          view: { ...view, server: serverView(0, 1).server },
+        },
+      ],
+      faults: [fault],
+      topology: sentinelTopology,
+      load: { fromUs: 0 },
+    }).map(({ pod }) => pod);
+  expect(demoted(again)).toEqual([]);
+  expect(demoted({ ...again, pod: 'other', uid: 'uid-7' })).toEqual(['other']);
+});
+
+test('an unexplained failover begins when the successor takes over, even if the old master reports it first', () => {
   const stored = storedRun('cluster');
   const run = indexEvidence(evidenceOf(stored));
   const [first, other] = stored.events.flatMap((event) =>
