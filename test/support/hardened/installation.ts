@@ -1,4 +1,5 @@
 /** A hardened set-up under a name of its own, with a client that is independent of the tool. */
+
 import { execFile, execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -6,6 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, vi } from 'vitest';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
+import { shellWord } from '../../../src/model/text/shell-word.ts';
 import { idle, shell } from '../../contract/workbench.ts';
 import { root } from '../tool-program.ts';
 
@@ -85,10 +87,17 @@ export class Installation {
       const lines = await Promise.all(
         this.pods.map(async (pod, at) => `z${at >> 1} ${await this.ip(pod)}:6379`),
       );
-      await this.sh(this.master, `echo '${lines.join('\n')}' | /conf/form.sh`);
+      const form = commit ? `sh -c ${shellWord(this.currentFormScript())}` : '/conf/form.sh';
+      await this.sh(this.master, `echo '${lines.join('\n')}' | ${form}`);
       for (const pod of this.pods) await this.answers(pod, 'cluster nodes | grep -c slave', /3/);
     }
     await this.healthy();
+  }
+
+  /** That of 1.7.0 fails if the nodes do not yet agree about the last replica. */
+  currentFormScript() {
+    const objects = parseManifests(readFileSync(join(root, this.file), 'utf8'), this.file);
+    return objects.find(({ data }) => data?.['form.sh']).data['form.sh'];
   }
 
   async [Symbol.asyncDispose]() {
