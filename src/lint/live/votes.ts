@@ -68,7 +68,8 @@ export function sentinelVotes(redis: LiveRedis, { key, name, master }: LiveShard
     const own = server.view.sentinel?.masters.find((one) => one.name === key);
     if (own) {
       const needs = votesNeeded(own.sentinels.length + 1, own.quorum);
-      const peers = own.sentinels.filter(isUp);
+      // A Sentinel that was led to its own port hears its own hello, and then lists itself.
+      const peers = own.sentinels.filter((one) => isUp(one) && peerOf(redis, one) !== server);
       const misled = peers.filter((entry) => isMisleading(redis, server, own, entry));
       const reached = peers.filter((one) => !misled.includes(one) && !isTilted(peerOf(redis, one)));
       return { server, needs, reaches: 1 + reached.length, misled };

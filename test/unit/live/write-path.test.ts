@@ -439,6 +439,20 @@ describe('a voter', () => {
     }));
     expect(await failoverIn(named, linked([]))).toEqual(yes);
   });
+
+  test('that lists itself does not count twice', async () => {
+    const sentinels = [0, 1, 2].map((at) => {
+      const view = sentinelView(at, 0);
+      const masters = view.sentinel.masters.map((own) => ({
+        ...own,
+        sentinels: [{ ...own.sentinels[0], runId: view.sentinel.myId }],
+      }));
+      return { ...view, sentinel: { ...view.sentinel, masters } };
+    });
+    expect(await failoverIn(worldOf(0, { sentinels }))).toEqual(
+      answer('no', /no Sentinel of redis-0 reaches enough others/),
+    );
+  });
 });
 
 test('a master without a replica in sync tells of disconnections at the buffer limit', async () => {
