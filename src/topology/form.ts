@@ -11,6 +11,8 @@ import {
 import type { WorldState } from './state.ts';
 import type { Topology } from './topology.ts';
 
+export type { FormResult };
+
 /** Turns servers that wait to be joined into a set-up, as an administrator would by hand. */
 export interface Former {
   /** Whether any server already knows another one. */

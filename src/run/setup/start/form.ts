@@ -7,7 +7,7 @@ import type { StartSymptom } from '../../../model/verdict/symptom.ts';
 import type { Violation } from '../../../model/verdict/violation.ts';
 import { owningResource } from '../../../source/parts/operators.ts';
 import { cannotFormItself, formsItself, workloadsOf } from '../../../source/parts/wanted-pods.ts';
-import { type Former, formerOf } from '../../../topology/form.ts';
+import { type Former, type FormResult, formerOf } from '../../../topology/form.ts';
 import { isOfServers, livePods } from '../../../topology/state.ts';
 import { type ObservedContext, SetupBroken, type TopologyContext } from '../../context.ts';
 import { probeOtherPorts } from '../../find/ask-servers.ts';
@@ -49,7 +49,7 @@ export async function form(context: TopologyContext): Promise<FormedBy> {
         ? 'waiting for the set-up to form itself'
         : 'already formed',
   );
-  const result: Awaited<ReturnType<Former['form']>> =
+  const result: FormResult =
     by === 'tool' && former !== null
       ? await createCluster(context, former)
       : { ok: true, detail: `formed by ${by}` };
