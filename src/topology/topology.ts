@@ -246,7 +246,10 @@ export interface Topology {
    * any.
    */
   seeds(world: WorldState, key?: string): readonly Seed[];
-  /** The settings read from the servers or their files; null when none could be read. */
+  /**
+   * The settings read from the servers or their files; null when none could be read.
+   * @param uids the pods whose last report counts, or none for any pod's; without it, the first report counts
+   */
   readSettings(
     events: readonly RunEvent[],
     world: WorldState,

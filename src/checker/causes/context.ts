@@ -1,3 +1,4 @@
+import { budgetSlackMs } from '../../expectations/outage-budget.ts';
 import type { BlockingWorkload } from '../../model/event/lifecycle.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { masteredShards } from '../../model/fault.ts';
@@ -74,6 +75,8 @@ export interface CauseContext extends FixContext {
   readonly detectionMs: number | null;
   /** The outage budget that the plan sets, ms; null when the budget is predicted. */
   readonly outageBudgetMs: number | null;
+  /** The upgrade's longer timeout for a silent master, if that timeout accounts for the outage. */
+  readonly raisedTimeout?: { readonly fromMs: number; readonly toMs: number } | null;
   /** A victim's shard lost all its data. */
   readonly wiped: boolean;
   /** A replica took over before the victim's replacement accepted writes. */
@@ -208,6 +211,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
         ? frequentErrors(diagnosis.errors, failuresAfterRecovery(run, account))
         : [],
     isUpgrade: rollout !== undefined,
+    raisedTimeout: rollout && fault ? raisedTimeout(run, fault, finding) : null,
     changesPassword: rollout?.newPassword === true,
     refusal:
       ofKind(run.events, 'rollout').find(({ faultId }) => faultId === finding.faultId)?.refusal ??
@@ -227,6 +231,20 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
   };
   const { repeats = [] } = diagnosisFor(run, finding, context);
   return { ...context, repeats: repeats.filter((one) => isInvolved(one, context, run)) };
+}
+
+/** The default budget follows the old timers, but the pods that were replaced first have the new ones. */
+export function raisedTimeout(
+  { topology, events, timing, plan }: RunIndex,
+  fault: IndexedFault,
+  { neededBudgetMs = Infinity }: Finding,
+): NonNullable<CauseContext['raisedTimeout']> | null {
+  const snapshots = during(ofKind(events, 'snapshot'), fault);
+  const settings = topology.readSettings(snapshots, fault.after, []);
+  if (!settings || settings.silenceMs <= timing.silenceMs || plan.assert.outageBudgetMs !== null)
+    return null;
+  const fits = neededBudgetMs <= (topology.timing(settings).promotion?.highMs ?? 0) + budgetSlackMs;
+  return fits ? { fromMs: timing.silenceMs, toMs: settings.silenceMs } : null;
 }
 
 /** Who was a master during the faults of this context. A period from before them begins at -1. */

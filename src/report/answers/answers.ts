@@ -261,7 +261,7 @@ function withoutElection({ verdict, faults }: Report): readonly string[] {
     !fault.handover &&
     traitsOf(fault).takeover !== 'commanded';
   if (faults.some(({ name }) => name === upgradeFault))
-    return ["the old pods' hooks and timers decide this outage, and not the new ones"];
+    return ["the old pods' hooks decide this outage, and not the new ones"];
   if (verdict !== 'pass') return [];
   const aborted = abortedElections(faults).map(({ id }) => id);
   if (aborted.length > 0)

@@ -171,13 +171,22 @@ export const outageCauses = [
   {
     id: 'slow-failure-detection',
     checks,
-    shownBy: "Detecting the master's failure alone took longer than --outage-budget",
+    shownBy:
+      "Detecting the master's failure alone took longer than --outage-budget, or an upgrade raised the timeout and the outage fits the new one",
     explanation: "The master's failure was detected too late for the outage budget",
-    matches: (_, { detectionMs, outageBudgetMs, fault }) =>
-      detectionMs !== null &&
-      outageBudgetMs !== null &&
-      detectionMs > outageBudgetMs &&
-      `Detection took ${formatMs(detectionMs)} (${fault?.expectation.sentinels ? 'down-after-milliseconds' : 'cluster-node-timeout'})`,
+    matches: (_, { detectionMs, outageBudgetMs, raisedTimeout, fault }) => {
+      const setting = fault?.expectation.sentinels
+        ? 'down-after-milliseconds'
+        : 'cluster-node-timeout';
+      if (raisedTimeout)
+        return `The upgrade raises ${setting} from ${formatMs(raisedTimeout.fromMs)} to ${formatMs(raisedTimeout.toMs)}, and its budget follows the old value`;
+      return (
+        detectionMs !== null &&
+        outageBudgetMs !== null &&
+        detectionMs > outageBudgetMs &&
+        `Detection took ${formatMs(detectionMs)} (${setting})`
+      );
+    },
     fix: {
       summary: lowerTimeout,
       remedy: remedies.lowerNodeTimeout,

@@ -1,6 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { causes } from '../../../../src/checker/causes/catalogue.ts';
+import { raisedTimeout } from '../../../../src/checker/causes/context.ts';
 import type { Symptom } from '../../../../src/model/verdict/symptom.ts';
+import { topologyOf } from '../../../../src/topology/catalogue.ts';
+import { sentinelView, worldOf } from '../../topology/replication-world.ts';
 import { indexedFault } from '../small-index.ts';
 import { causeOf, explained, failed } from './build-context.ts';
 import { scripts } from './role-script.ts';
@@ -100,4 +103,33 @@ test('failure detection is blamed only when it alone exceeds the budget', () => 
     causeOf(failed('outage-within-budget'), { detectionMs, outageBudgetMs: 8000 });
   expect(after(30_000)).toBe('slow-failure-detection');
   expect(after(5000)).toBeNull();
+});
+
+describe.each(['sentinel', 'cluster'])('an upgrade of a %s from a timeout of 5 s', (name) => {
+  const explain = (silenceMs: number, neededBudgetMs: number, outageBudgetMs = null) => {
+    const topology = topologyOf(name);
+    const sentinels = [0, 1, 2].map((at) => sentinelView(at, 0, { downAfterMs: silenceMs }));
+    const fault = indexedFault({ after: worldOf(0, { sentinels }) });
+    const events = [5000, silenceMs].map((nodeTimeoutMs, at) => ({
+      kind: 'snapshot',
+      atUs: fault.beginUs + at,
+      nodeTimeoutMs,
+    }));
+    const timing = topology.timing({ silenceMs: 5000, known: true });
+    const run = { topology, events, timing, plan: { assert: { outageBudgetMs } } };
+    const finding = { ...failed('outage-within-budget'), neededBudgetMs };
+    return explained(finding, { raisedTimeout: raisedTimeout(run, fault, finding) }).why;
+  };
+
+  test('is blamed for an outage that fits the new timeout', () => {
+    expect(explain(13_000, 15_100)).toContain('from 5.0s to 13.0s');
+  });
+
+  test.each([
+    ['the outage is longer than the new timeout explains', 13_000, 60_000, null],
+    ['the timeout stays', 5000, 7000, null],
+    ['the plan sets the budget', 13_000, 15_100, 3000],
+  ])('is not blamed if %s', (_, ...values) => {
+    expect(explain(...values)).toBe('The cause is unknown');
+  });
 });
