@@ -22,6 +22,8 @@ export interface ConnectionOptions {
   readonly borrowed?: boolean;
   /** Null or left out for a connection without TLS. */
   readonly tls?: TlsIdentity | null;
+  /** Left out to let the kernel choose the source port. */
+  readonly localPort?: number;
   readonly connectTimeoutMs: number;
   readonly commandTimeoutMs: number;
   readonly signal?: AbortSignal;
@@ -63,7 +65,7 @@ export class Connection {
   #lastError: Error | null = null;
 
   /** Use openConnection, which also connects and logs in. */
-  constructor({ address, commandTimeoutMs, tls = null }: ConnectionOptions) {
+  constructor({ address, localPort, commandTimeoutMs, tls = null }: ConnectionOptions) {
     this.address = address;
     this.#commandTimeoutMs = commandTimeoutMs;
     const reader = new RespReader((reply) => this.#receive(reply));
@@ -77,7 +79,8 @@ export class Connection {
       }
     };
     this.#opensBy = tls ? 'secureConnect' : 'connect';
-    const socket = tls ? openTls(address, tls, read) : openPlain(address, read);
+    const ends = { host: address.host, port: address.port, localPort };
+    const socket = tls ? openTls(ends, tls, read) : openPlain(ends, read);
     this.#socket = socket;
     socket.on(this.#opensBy, () => {
       const { remoteAddress: host = address.host, remotePort: port = address.port } = socket;
@@ -222,10 +225,11 @@ export class Connection {
   }
 }
 
-function openPlain({ host, port }: Address, read: (bytes: Buffer) => void): Socket {
+type SocketEnds = Address & { readonly localPort: number | undefined };
+
+function openPlain(ends: SocketEnds, read: (bytes: Buffer) => void): Socket {
   return connect({
-    host,
-    port,
+    ...ends,
     noDelay: true,
     keepAlive: true,
     keepAliveInitialDelay: keepAliveMs,
@@ -245,12 +249,12 @@ function openPlain({ host, port }: Address, read: (bytes: Buffer) => void): Sock
  * are reached by addresses that no certificate contains.
  */
 function openTls(
-  { host, port }: Address,
+  ends: SocketEnds,
   { context }: TlsIdentity,
   read: (bytes: Buffer) => void,
 ): Socket {
   const secureContext = context;
-  const socket = connectTls({ host, port, secureContext, checkServerIdentity: () => undefined });
+  const socket = connectTls({ ...ends, secureContext, checkServerIdentity: () => undefined });
   socket.setNoDelay(true);
   socket.setKeepAlive(true, keepAliveMs);
   socket.on('data', read);

@@ -11,7 +11,6 @@ import {
 import { parseClusterSlots } from '../../redis/cluster-slots.ts';
 import type { Connection } from '../../redis/connection.ts';
 import { parseInfo, roleInHello, serverInfo } from '../../redis/info.ts';
-import { openConnection, withConnection } from '../../redis/open-connection.ts';
 import { isReplyError, NotSentError, replyError } from '../../redis/outcome.ts';
 import { isUnavailable } from '../../redis/run-keys.ts';
 import { masterAddress } from '../../redis/sentinel.ts';
@@ -19,6 +18,7 @@ import { keySlot } from '../../redis/slot.ts';
 import type { Login, Logins } from '../logins.ts';
 import type { AllowedAddresses } from './allowed-addresses.ts';
 import type { ClientRequest, RouteRequest, Seed } from './observer-protocol.ts';
+import { openFromNextPort } from './source-ports.ts';
 
 export interface Opened {
   readonly connection: Connection;
@@ -62,7 +62,7 @@ function connect(
 ): Promise<Connection> {
   const commandTimeoutMs = isKept ? keptCommandTimeoutMs : routeTimeoutMs;
   const connectTimeoutMs = routeTimeoutMs;
-  return openConnection({ ...login, address, connectTimeoutMs, commandTimeoutMs, signal });
+  return openFromNextPort({ ...login, address, connectTimeoutMs, commandTimeoutMs, signal });
 }
 
 /** Increments a key at one address, and never asks whether the server is the master. */
@@ -180,10 +180,8 @@ class RoutePath implements ClientPath {
       ? this.#login('sentinel', sentinel.login, tls)
       : this.#login('data', login, tls);
     const question = sentinel ? masterQuestion(sentinel.master) : ['CLUSTER', 'SLOTS'];
-    const options = { ...given, address: seed, signal };
-    const [reply] = await withConnection(options, routeTimeoutMs, (one) =>
-      one.pipeline([question]),
-    );
+    const connection = await connect(seed, given, false, signal);
+    const [reply] = await connection.pipeline([question]).finally(() => connection.close());
     if (!sentinel && isReplyError(reply) && !reply.message.startsWith('NOPERM')) return null;
     if (reply instanceof Error) throw reply;
     const master = sentinel ? masterAddress(reply) : ownerIn(reply, this.#request.key);
