@@ -165,28 +165,28 @@ data.toString("utf8",from,to)),to+2}#list(length){length>0?this.#open.push({item
 let open=this.#open.at(-1);if(!open)break;if(open.items.push(whole),--open.left>0)return;this.#open.pop(),whole=open.items}this.#onReply(whole)}};function numberAt(data,at,end){
 let text2=data.toString("latin1",at+1,end);if(!/^[+-]?\d+$/.test(text2))throw notResp(data,at);return Number(text2)}function notResp(data,at){let seen=JSON.stringify(
 data.toString("latin1",at,at+60));return new Error(`the server's answer is not RESP: ${seen}`)}var keepAliveMs2=3e4,readBytes=32*1024,Connection=class{address;#socket;#opensBy;#commandTimeoutMs;#batches=[];#onClose=[];#onPush=null;#remoteAddress="";#state="\
-connecting";#pending=0;#closing=!1;#lastError=null;constructor({address:address2,commandTimeoutMs,tls=null}){this.address=address2,this.#commandTimeoutMs=commandTimeoutMs;
-let reader=new RespReader(reply=>this.#receive(reply)),read3=bytes=>{try{reader.read(bytes)}catch(error2){let notResp2=error2 instanceof Error?error2:new Error(
-String(error2));this.#endAll(notResp2),socket.destroy(notResp2)}};this.#opensBy=tls?"secureConnect":"connect";let socket=tls?openTls(address2,tls,read3):openPlain(
-address2,read3);this.#socket=socket,socket.on(this.#opensBy,()=>{let{remoteAddress:host=address2.host,remotePort:port=address2.port}=socket;this.#remoteAddress=
-formatAddress({host,port}),this.#state="ready"}),socket.on("error",error2=>{this.#lastError??=error2}),socket.on("end",()=>{this.#state="ended",socket.destroy()}),
-socket.on("close",()=>this.#closed())}get remoteAddress(){return this.#remoteAddress}get isReady(){return this.#state==="ready"&&!this.#closing&&this.#socket.writable}onClose(listener){
-this.#socket.closed?listener(this.#lastError):this.#onClose.push(listener)}onPush(listener){this.#onPush=listener}opened(timeoutMs8){return new Promise((resolve2,reject)=>{
-let timer=setTimeout(afterSockets,timeoutMs8,()=>{this.#state==="connecting"&&this.#socket.destroy(connectTimeout())});this.#socket.once(this.#opensBy,()=>{clearTimeout(
-timer),resolve2()}),this.onClose(error2=>{clearTimeout(timer),reject(error2??closedError(null))})})}async send(argv){let[reply]=await this.pipeline([argv]);if(reply instanceof
-Error)throw reply;return reply}pipeline(argvs){return this.pipelineEncoded(encodeCommands(argvs),argvs.length)}async pipelineEncoded(commands,size){if(!this.isReady)
-throw this.#notSent();if(size===0)return[];this.#pending++;try{return await new Promise(resolve2=>{let batch={replies:[],size,end:resolve2,timer:void 0};batch.timer=
-setTimeout(afterSockets,this.#commandTimeoutMs,expire2,batch),this.#batches.push(batch),this.#socket.write(commands)})}finally{this.#pending--,this.#closing&&this.#pending===
-0&&this.close()}}close(){this.#closing=!0,this.#socket.destroy()}closeWhenIdle(){this.#closing=!0,this.#pending===0&&this.close()}#receive(reply){let[batch]=this.#batches;
-if(!batch){reply instanceof Error?this.#lastError??=reply:this.#onPush?.(reply);return}batch.replies.push(reply),!(batch.replies.length<batch.size)&&(this.#batches.
-shift(),finish(batch,null))}#closed(){this.#state="ended",this.#endAll(closedError(this.#lastError));for(let listener of this.#onClose.splice(0))listener(this.#lastError)}#endAll(error2){
-for(let batch of this.#batches.splice(0))finish(batch,error2)}#notSent(){return new NotSentError(`not sent: the connection to ${formatAddress(this.address)} is ${this.#closing?
-"closing":this.#state}`,this.#lastError?{cause:this.#lastError}:void 0)}};function openPlain({host,port},read3){return(0,import_node_net.connect)({host,port,noDelay:!0,
-keepAlive:!0,keepAliveInitialDelay:keepAliveMs2,onread:{buffer:Buffer.allocUnsafeSlow(readBytes),callback:(bytes,buffer)=>(read3(Buffer.from(buffer.buffer,buffer.
-byteOffset,bytes)),!0)}})}function openTls({host,port},{context},read3){let socket=(0,import_node_tls.connect)({host,port,secureContext:context,checkServerIdentity:()=>{}});
-return socket.setNoDelay(!0),socket.setKeepAlive(!0,keepAliveMs2),socket.on("data",read3),socket}function finish(batch,error2){clearTimeout(batch.timer);let{end,
-replies,size}=batch;batch.end=null,end?.(error2===null?replies:[...replies,...Array.from({length:size-replies.length},()=>error2)])}function expire2(batch){finish(
-batch,timeoutError())}function connectTimeout(){return Object.assign(new Error("connect ETIMEDOUT"),{code:"ETIMEDOUT",syscall:"connect"})}var needlessPassword=/no password is set|without any password configured/;async function openConnection(options){let{address:address2,password,signal,connectTimeoutMs}=options,
+connecting";#pending=0;#closing=!1;#lastError=null;constructor({address:address2,localPort,commandTimeoutMs,tls=null}){this.address=address2,this.#commandTimeoutMs=
+commandTimeoutMs;let reader=new RespReader(reply=>this.#receive(reply)),read3=bytes=>{try{reader.read(bytes)}catch(error2){let notResp2=error2 instanceof Error?
+error2:new Error(String(error2));this.#endAll(notResp2),socket.destroy(notResp2)}};this.#opensBy=tls?"secureConnect":"connect";let ends={host:address2.host,port:address2.
+port,localPort},socket=tls?openTls(ends,tls,read3):openPlain(ends,read3);this.#socket=socket,socket.on(this.#opensBy,()=>{let{remoteAddress:host=address2.host,remotePort:port=address2.
+port}=socket;this.#remoteAddress=formatAddress({host,port}),this.#state="ready"}),socket.on("error",error2=>{this.#lastError??=error2}),socket.on("end",()=>{this.#state=
+"ended",socket.destroy()}),socket.on("close",()=>this.#closed())}get remoteAddress(){return this.#remoteAddress}get isReady(){return this.#state==="ready"&&!this.#closing&&
+this.#socket.writable}onClose(listener){this.#socket.closed?listener(this.#lastError):this.#onClose.push(listener)}onPush(listener){this.#onPush=listener}opened(timeoutMs8){
+return new Promise((resolve2,reject)=>{let timer=setTimeout(afterSockets,timeoutMs8,()=>{this.#state==="connecting"&&this.#socket.destroy(connectTimeout())});this.#socket.
+once(this.#opensBy,()=>{clearTimeout(timer),resolve2()}),this.onClose(error2=>{clearTimeout(timer),reject(error2??closedError(null))})})}async send(argv){let[reply]=await this.
+pipeline([argv]);if(reply instanceof Error)throw reply;return reply}pipeline(argvs){return this.pipelineEncoded(encodeCommands(argvs),argvs.length)}async pipelineEncoded(commands,size){
+if(!this.isReady)throw this.#notSent();if(size===0)return[];this.#pending++;try{return await new Promise(resolve2=>{let batch={replies:[],size,end:resolve2,timer:void 0};
+batch.timer=setTimeout(afterSockets,this.#commandTimeoutMs,expire2,batch),this.#batches.push(batch),this.#socket.write(commands)})}finally{this.#pending--,this.#closing&&
+this.#pending===0&&this.close()}}close(){this.#closing=!0,this.#socket.destroy()}closeWhenIdle(){this.#closing=!0,this.#pending===0&&this.close()}#receive(reply){
+let[batch]=this.#batches;if(!batch){reply instanceof Error?this.#lastError??=reply:this.#onPush?.(reply);return}batch.replies.push(reply),!(batch.replies.length<
+batch.size)&&(this.#batches.shift(),finish(batch,null))}#closed(){this.#state="ended",this.#endAll(closedError(this.#lastError));for(let listener of this.#onClose.
+splice(0))listener(this.#lastError)}#endAll(error2){for(let batch of this.#batches.splice(0))finish(batch,error2)}#notSent(){return new NotSentError(`not sent: \
+the connection to ${formatAddress(this.address)} is ${this.#closing?"closing":this.#state}`,this.#lastError?{cause:this.#lastError}:void 0)}};function openPlain(ends,read3){
+return(0,import_node_net.connect)({...ends,noDelay:!0,keepAlive:!0,keepAliveInitialDelay:keepAliveMs2,onread:{buffer:Buffer.allocUnsafeSlow(readBytes),callback:(bytes,buffer)=>(read3(
+Buffer.from(buffer.buffer,buffer.byteOffset,bytes)),!0)}})}function openTls(ends,{context},read3){let socket=(0,import_node_tls.connect)({...ends,secureContext:context,
+checkServerIdentity:()=>{}});return socket.setNoDelay(!0),socket.setKeepAlive(!0,keepAliveMs2),socket.on("data",read3),socket}function finish(batch,error2){clearTimeout(
+batch.timer);let{end,replies,size}=batch;batch.end=null,end?.(error2===null?replies:[...replies,...Array.from({length:size-replies.length},()=>error2)])}function expire2(batch){
+finish(batch,timeoutError())}function connectTimeout(){return Object.assign(new Error("connect ETIMEDOUT"),{code:"ETIMEDOUT",syscall:"connect"})}var needlessPassword=/no password is set|without any password configured/;async function openConnection(options){let{address:address2,password,signal,connectTimeoutMs}=options,
 connection=null,onAbort=()=>connection?.close();signal?.addEventListener("abort",onAbort,{once:!0});try{return signal?.throwIfAborted(),connection=new Connection(
 options),await connection.opened(connectTimeoutMs),password!==null?await authenticate(connection,password,options):options.tls&&await accepted(connection),connection}catch(error2){
 throw connection?.close(),new NotSentError(`cannot connect to ${formatAddress(address2)}`,{cause:signal?.aborted?signal.reason:error2})}finally{signal?.removeEventListener(
@@ -282,8 +282,8 @@ set(target,link)),link}#follow(redirect,from){let{host,port}=redirect.address,ta
 kind==="MOVED"&&(this.#slots.move(redirect.slot,target),this.#discover()),target}#replace(target,node){target!==null&&this.#links.get(target)?.retire(node.connection),
 this.#discover()}async#discoverOwner(slot){return await inBudget(this.#discover()),this.#slots.ownerOf(slot)}#discover(){let sinceMs=(this.#options.clock.nowUs()-
 this.#discoveredUs)/1e3;return!this.#discovery&&sinceMs<discoverEveryMs?Promise.resolve():(this.#discovery??=this.#learn().finally(()=>{this.#discoveredUs=this.#options.
-clock.nowUs(),this.#discovery=null}),this.#discovery)}async#learn(){let ready=[...this.#links.values()].flatMap(link=>link.ready?.connection??[]),turn=this.#turn++%
-(ready.length+1),inTurn=turn===ready.length?[]:[...ready.slice(turn),...ready.slice(0,turn)],found2=await discoverSlots(inTurn,this.#seed,this.#options);if(!found2)
+clock.nowUs(),this.#discovery=null}),this.#discovery)}async#learn(){let ready=[...this.#links.values()].flatMap(link=>link.ready?.connection??[]),turn2=this.#turn++%
+(ready.length+1),inTurn=turn2===ready.length?[]:[...ready.slice(turn2),...ready.slice(0,turn2)],found2=await discoverSlots(inTurn,this.#seed,this.#options);if(!found2)
 return;this.#slots.learn(found2.ranges,found2.host);let owners=this.#slots.owners();for(let[target,link]of this.#links)owners.has(target)||(link.close(),this.#links.
 delete(target))}};var import_promises2=require("node:dns/promises");var notTheMaster=new Set(["READONLY","MASTERDOWN","NOREPLICAS"]),allOf=async host=>(await(0,import_promises2.lookup)(host,{all:!0})).map(({address:address2})=>address2),
 SingleCounter=class{#address;#options;#resolve;#link;#turn=0;constructor(address2,options,resolve2=allOf){this.#address=address2,this.#options=options,this.#resolve=
@@ -394,7 +394,7 @@ let headers={"x-outcome":result.outcome};return result.errorClass!==null&&(heade
 result.replicas)),headers}function checkKey(key){if(Buffer.byteLength(key)>256)throw new UsageError("the key is over 256 bytes");ledgerKey(key)}function opIdOf(request4){
 let opId=request4.headers["x-op-id"];if(opId===void 0)return null;if(typeof opId=="string"&&/^[\x21-\x7e]{1,16}$/.test(opId))return opId;throw new UsageError("x\
 -op-id must be 1..16 visible ASCII characters without spaces")}function opIds(){let process2=(0,import_node_crypto5.randomBytes)(4).toString("hex"),n=0;return()=>`${process2}${(n++%
-4294967296).toString(16).padStart(8,"0")}`}var import_node_crypto6=require("node:crypto");var actions=["fill","refill","churn","verify","remove"],maxBlocksPerRequest=64,blockName=/^rkc:[^:]+:data:/;function checkData(body){let given=fieldsOf2(body),action=actions.
+4294967296).toString(16).padStart(8,"0")}`}var import_node_crypto7=require("node:crypto");var actions=["fill","refill","churn","verify","remove"],maxBlocksPerRequest=64,blockName=/^rkc:[^:]+:data:/;function checkData(body){let given=fieldsOf2(body),action=actions.
 find(name=>name===given.action);if(!action)throw new UsageError(`data: expected one of ${actions.join(", ")} as action`);let{address:address2,blocks}=given;if(typeof address2!=
 "string")throw new UsageError("data: expected HOST:PORT as address");try{parseAddress(address2)}catch(cause){throw new UsageError(`data: address is not HOST:POR\
 T: '${address2}'`,{cause})}if(!Array.isArray(blocks)||blocks.length>maxBlocksPerRequest)throw new UsageError(`data: expected a list of at most ${maxBlocksPerRequest}\
@@ -527,8 +527,10 @@ return{value:null,owner:null,hops,error:{class:errorClass,message}}}function own
 String(info))).runId}catch{return""}}var import_node_fs2=require("node:fs");function openRunQueue(){let before=read2(),beforeMs=performance.now();return()=>{let now=read2(),nowMs=performance.now(),
 waitedMs=now===null||before===null?null:(now-before)/1e6,spentMs=nowMs-beforeMs;return before=now,beforeMs=nowMs,waitedMs===null||spentMs<=0?null:Math.min(1,Math.
 max(0,Math.round(waitedMs/spentMs*1e3)/1e3))}}function read2(){try{let[onCpu,waiting]=(0,import_node_fs2.readFileSync)("/proc/self/schedstat","utf8").trim().split(
-" ").map(Number);return Number.isFinite(waiting)&&(onCpu??0)>0?waiting??null:null}catch{return null}}var routeTimeoutMs=1e3;var keptCommandTimeoutMs=12e4,connectionsAfterFailure=3;function pathOf(request4,around){return request4.route?new RoutePath(request4,request4.route,around):plainPath(
-request4,around)}function connect3(address2,login2,isKept,signal){return openConnection({...login2,address:address2,connectTimeoutMs:routeTimeoutMs,commandTimeoutMs:isKept?
+" ").map(Number);return Number.isFinite(waiting)&&(onCpu??0)>0?waiting??null:null}catch{return null}}var routeTimeoutMs=1e3;var import_node_crypto6=require("node:crypto");var firstPort=32769,portCount=14116,maxTries=10,turn=(0,import_node_crypto6.randomInt)(portCount);async function openFromNextPort(options){for(let tries2=1;;tries2++){
+turn=(turn+1)%portCount;try{return await openConnection({...options,localPort:firstPort+2*turn})}catch(error2){let{errorClass}=classify(error2,!1);if(!(errorClass===
+"EADDRINUSE"||errorClass==="EADDRNOTAVAIL")||tries2===maxTries)throw error2}}}var keptCommandTimeoutMs=12e4,connectionsAfterFailure=3;function pathOf(request4,around){return request4.route?new RoutePath(request4,request4.route,around):plainPath(
+request4,around)}function connect3(address2,login2,isKept,signal){return openFromNextPort({...login2,address:address2,connectTimeoutMs:routeTimeoutMs,commandTimeoutMs:isKept?
 keptCommandTimeoutMs:routeTimeoutMs,signal})}function plainPath({address:address2,key,stays},{logins}){let open=async signal=>{let connection=await connect3(parseAddress(
 address2),logins.data,stays,signal);try{let{runId}=serverInfo(parseInfo(String(await connection.send(["INFO","server"]))));return{connection,server:runId,send:()=>connection.
 send(["INCR",key])}}catch(error2){throw connection.close(),new NotSentError("nobody says who it is",{cause:error2})}};return{findsMaster:!1,ways:(_,signal)=>Promise.
@@ -546,7 +548,7 @@ seed,signal):null,podHost=named2&&allowed.podHost(named2.host);if(named2&&!podHo
 !podHost?null:login2,connection=await connect3(named2?{...named2,host:podHost??named2.host}:seed,this.#login("data",words,tls||sentinel!==null),this.#request.stays,
 signal);try{for(let command2 of loginCommands([],database))await connection.send(command2);return connection}catch(error2){throw connection.close(),error2}}async#askForMaster(seed,signal){
 let{login:login2,sentinel,tls}=this.#route,given=sentinel?this.#login("sentinel",sentinel.login,tls):this.#login("data",login2,tls),question=sentinel?masterQuestion(
-sentinel.master):["CLUSTER","SLOTS"],options={...given,address:seed,signal},[reply]=await withConnection(options,routeTimeoutMs,one2=>one2.pipeline([question]));
+sentinel.master):["CLUSTER","SLOTS"],connection=await connect3(seed,given,!1,signal),[reply]=await connection.pipeline([question]).finally(()=>connection.close());
 if(!sentinel&&isReplyError(reply)&&!reply.message.startsWith("NOPERM"))return null;if(reply instanceof Error)throw reply;let master=sentinel?masterAddress(reply):
 ownerIn(reply,this.#request.key);if(!master)throw failure("no-master");return master.host===""?null:master}async#send(connection){let{writes}=this.#route;if(writes&&
 this.#asksRole){let[reply]=await connection.pipeline([roleQuestion]),role=roleInHello(reply);if(role==="replica")throw replyError("READONLY");if(role===null&&!this.#preferred&&
@@ -653,22 +655,22 @@ tellEveryMs2)}watch(targets){this.#allowed.addPods(targets);let wanted=new Map(t
 ...this.#watches]){let{target}=watch,next=wanted.get(uid);next?.address===target.address&&next.kind===target.kind||(watch.stop(),this.#watches.delete(uid),wanted.
 has(uid)||this.#log.append({kind:"target-gone",pod:target.pod,uid}))}for(let target of targets){if(this.#watches.has(target.uid))continue;let watch=new TargetWatch(
 target,this.#options,{view:(view,atUs)=>{this.#watches.delete(target.uid),this.#watches.set(target.uid,watch),this.#owners.clear(),this.#allowed.addAnnounced(view);
-let turn=(this.#turns.get(target.uid)??0)+1;this.#turns.set(target.uid,turn),this.#log.append({kind:"view",view,turn},atUs)},offset:(offset,atUs)=>{this.#log.append(
-{kind:"offset",uid:target.uid,...offset},atUs)},late:()=>this.#tellLooks()});this.#watches.set(target.uid,watch)}}reconnect(){let watches=[...this.#watches.values()];
-for(let watch of watches)watch.stop();this.#watches.clear(),this.watch(watches.map(({target})=>target))}probe(probes){let wanted=new Set(probes.map(({key})=>key));
-this.#owners.clear();for(let[key,probe]of this.#probes)wanted.has(key)||(probe.stop(),this.#probes.delete(key));for(let{key,slot,master=null}of probes){if(this.#probes.
-has(key))continue;let probe=new Probe({key,slot,login:this.#options.logins.data,clock:this.#options.clock,owner:()=>this.#ownerOf(key,slot,master),known:address2=>this.#known(
-address2),onTransition:(transition,atUs)=>this.#log.append(transition,atUs)});this.#probes.set(key,probe)}}write(requests2){let wanted=new Map(requests2.map(request4=>[
-JSON.stringify(request4),request4]));for(let[text2,client]of this.#clients)wanted.has(text2)||(client.stop(),this.#clients.delete(text2));let{logins,clock}=this.#options;
-for(let[text2,request4]of wanted){if(this.#clients.has(text2))continue;let client=new SteadyClient({request:request4,path:pathOf(request4,{logins,allowed:this.#allowed,
-resolve:this.#resolve}),clock,onAnswers:(answers,atUs)=>this.#log.append(answers,atUs)});this.#clients.set(text2,client)}}masters(){return this.#views().flatMap(
-({server,address:address2})=>server?.replication.role==="master"?[address2]:[])}stop(){clearInterval(this.#telling);for(let client of this.#clients.values())client.
-stop();for(let watch of this.#watches.values())watch.stop();for(let probe of this.#probes.values())probe.stop()}#ownerOf(key,slot,master){let known=this.#owners.
+let turn2=(this.#turns.get(target.uid)??0)+1;this.#turns.set(target.uid,turn2),this.#log.append({kind:"view",view,turn:turn2},atUs)},offset:(offset,atUs)=>{this.#log.
+append({kind:"offset",uid:target.uid,...offset},atUs)},late:()=>this.#tellLooks()});this.#watches.set(target.uid,watch)}}reconnect(){let watches=[...this.#watches.
+values()];for(let watch of watches)watch.stop();this.#watches.clear(),this.watch(watches.map(({target})=>target))}probe(probes){let wanted=new Set(probes.map(({
+key})=>key));this.#owners.clear();for(let[key,probe]of this.#probes)wanted.has(key)||(probe.stop(),this.#probes.delete(key));for(let{key,slot,master=null}of probes){
+if(this.#probes.has(key))continue;let probe=new Probe({key,slot,login:this.#options.logins.data,clock:this.#options.clock,owner:()=>this.#ownerOf(key,slot,master),
+known:address2=>this.#known(address2),onTransition:(transition,atUs)=>this.#log.append(transition,atUs)});this.#probes.set(key,probe)}}write(requests2){let wanted=new Map(
+requests2.map(request4=>[JSON.stringify(request4),request4]));for(let[text2,client]of this.#clients)wanted.has(text2)||(client.stop(),this.#clients.delete(text2));
+let{logins,clock}=this.#options;for(let[text2,request4]of wanted){if(this.#clients.has(text2))continue;let client=new SteadyClient({request:request4,path:pathOf(
+request4,{logins,allowed:this.#allowed,resolve:this.#resolve}),clock,onAnswers:(answers,atUs)=>this.#log.append(answers,atUs)});this.#clients.set(text2,client)}}masters(){
+return this.#views().flatMap(({server,address:address2})=>server?.replication.role==="master"?[address2]:[])}stop(){clearInterval(this.#telling);for(let client of this.#clients.
+values())client.stop();for(let watch of this.#watches.values())watch.stop();for(let probe of this.#probes.values())probe.stop()}#ownerOf(key,slot,master){let known=this.#owners.
 get(key);if(known!==void 0)return known;let owner=slotOwner(this.#views(),slot,master);return this.#owners.set(key,owner),owner}#views(){return[...this.#watches.
 values()].flatMap(({view})=>view??[])}#known(address2){let view=this.#views().find(one2=>one2.address===address2);return view?.server?{address:address2,mode:view.
 server.clusterEnabled?"cluster":"single"}:null}#tellLooks(){let nowUs=this.#options.clock.nowUs(),looks=[...this.#watches].flatMap(([uid,watch])=>{let polledUs=watch.
-takePolledUs(),turn=this.#turns.get(uid);return polledUs===null||turn===void 0?[]:[{uid,turn,agoUs:nowUs-polledUs}]}),runDelay=this.#runDelay();looks.length>0&&
-this.#log.append({kind:"looks",looks,runDelay},nowUs)}};function checkTargets(body){let targets=list2(body,"targets").map((item,index)=>({pod:text(item,"pod",`targets[${index}]`),uid:text(item,"uid",`targets[${index}\
+takePolledUs(),turn2=this.#turns.get(uid);return polledUs===null||turn2===void 0?[]:[{uid,turn:turn2,agoUs:nowUs-polledUs}]}),runDelay=this.#runDelay();looks.length>
+0&&this.#log.append({kind:"looks",looks,runDelay},nowUs)}};function checkTargets(body){let targets=list2(body,"targets").map((item,index)=>({pod:text(item,"pod",`targets[${index}]`),uid:text(item,"uid",`targets[${index}\
 ]`),address:address(item,"address",`targets[${index}]`),...kind(item,`targets[${index}]`)})),twice=targets.find((one2,at)=>targets.findIndex(({uid})=>uid===one2.
 uid)<at);if(twice)throw new UsageError(`targets: uid '${twice.uid}' is there twice`);return{targets}}function checkProbes(body){let probes=list2(body,"probes").
 map((item,index)=>{let key=text(item,"key",`probes[${index}]`),slot=field(item,"slot");if(slot!==keySlot(key))throw new UsageError(`probes[${index}]: '${key}' i\
@@ -707,7 +709,7 @@ return failed5(`HTTP ${response.statusCode}`);end(readMetrics(text2))}),response
 "timeout"),timeoutMs8);request4.on("error",error2=>failed5(error2.code??describeError(error2)))})}function readMetrics(text2){let up=/^redis_up(?:\{[^}\n]*\})?[ \t]+(\S+)/m.
 exec(text2)?.[1],role=/^redis_instance_info\{(?:[^}\n]*,)?role="([^"\n]*)"/m.exec(text2)?.[1],refusal3=new RegExp(`^# ${refusedInputMark}(.{1,100})`).exec(text2)?.[1];
 return{...refusal3&&{refusal:refusal3},up:up===void 0?null:Number(up)===1,role:role||null,error:up===void 0?noRedisUp:null}}var undoTimeoutMs=1e3,lastWritesMs=100;async function startObserver(env,host){let hasToken=tokenCheck(requiredText(env,"RKC_OBSERVER_TOKEN")),allowed=new AllowedAddresses(
-env.RKC_SERVICES?env.RKC_SERVICES.split(","):[]),logins=loginsOf(env),clock=systemClock,boot=(0,import_node_crypto6.randomUUID)(),kernel=kernelClock(),armed=new ArmedUndos(
+env.RKC_SERVICES?env.RKC_SERVICES.split(","):[]),logins=loginsOf(env),clock=systemClock,boot=(0,import_node_crypto7.randomUUID)(),kernel=kernelClock(),armed=new ArmedUndos(
 ({address:address2,argvs})=>ask2({address:address2,timeoutMs:undoTimeoutMs},argvs,logins)),log=new EventLog(clock),pollMs=integer(env,"POLL_MS",100,{low:10,high:6e4}),
 servers=new ObservedServers({logins,pollMs,clock},log,allowed),data=new DataWorker(logins.data),keys=[],removeKeys=async()=>{if(keys.length===0)return;await clock.
 sleep(lastWritesMs);let removeFrom=async address2=>{for(let command2 of deleteCommands){let argvs=keys.map(key=>[command2,key]);if(!(await ask2({address:address2,
