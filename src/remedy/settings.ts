@@ -76,7 +76,7 @@ export const fence = remedy(
       ...(isOneWorkload && replicasOf(server, 3)),
       question: 'Can each master have two replicas? A write fence needs them',
       caveat:
-        'first give each master two replicas: with fewer, min-replicas-to-write stops all writes after each failover',
+        'first make sure that each master has two replicas: with fewer, min-replicas-to-write stops all writes after each failover',
     };
   },
 );
