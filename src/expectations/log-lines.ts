@@ -1,6 +1,12 @@
-/** Chooses the few lines of a log that say why a container ended or a sync failed. */
+/**
+ * Chooses the few lines of a log that say why a container ended or a sync failed. They are chosen
+ * from the real text. `hide` gets each before it is cut, because half a secret would not be recognised.
+ */
 import type { RepeatedLine } from '../model/event/diagnostics.ts';
 import { parseLogLine } from '../redis/log-line.ts';
+import { keepingClasses, withoutClasses } from './line-classes.ts';
+
+type Hide = (line: string) => string;
 
 const maxLineChars = 400;
 const maxTailLines = 5;
@@ -18,10 +24,10 @@ const blockStart =
 const blockLines = 4;
 
 /** The lines that tell why a container ended or does not get ready, the oldest first. */
-export function exitLines(log: string): readonly string[] {
+export function exitLines(log: string, hide?: Hide): readonly string[] {
   const lines = linesOf(log);
   const blockAt = lines.findLastIndex((line) => blockStart.test(line));
-  if (blockAt >= 0) return shortened(lines.slice(blockAt, blockAt + blockLines));
+  if (blockAt >= 0) return shortened(lines.slice(blockAt, blockAt + blockLines), hide);
   const lastRoutineAt = lines.findLastIndex(isRoutine);
   const last = lines.slice(lastRoutineAt + 1);
   // A server that was killed has only routine lines, of which the last show what it was doing.
@@ -30,12 +36,12 @@ export function exitLines(log: string): readonly string[] {
   const errors = lines.filter(
     (line) => !isRoutine(line) && errorText.test(line) && !inTail.has(gistOf(line)),
   );
-  return shortened([...distinct(errors).slice(-maxEarlierLines), ...tail]);
+  return shortened([...distinct(errors).slice(-maxEarlierLines), ...tail], hide);
 }
 
 /** The end of a log, with each message once. */
-export function lastLines(log: string): readonly string[] {
-  return shortened(distinct(linesOf(log).slice(-maxTailLines)).slice(-maxEarlierLines));
+export function lastLines(log: string, hide?: Hide): readonly string[] {
+  return shortened(distinct(linesOf(log).slice(-maxTailLines)).slice(-maxEarlierLines), hide);
 }
 
 /**
@@ -56,20 +62,20 @@ const syncFailureText =
 const electionText = /failover|election|FAIL (?:message|state)|as failing/i;
 
 /** The lines in which a master or a replica says why a sync failed, the oldest first. */
-export function syncLines(log: string): readonly string[] {
+export function syncLines(log: string, hide?: Hide): readonly string[] {
   const failures = linesOf(log).filter(
     (line) =>
       !electionText.test(line) &&
       !startUpText.test(withoutPrefix(line)) &&
       (syncFailureText.test(line) || (syncText.test(line) && errorText.test(line))),
   );
-  return shortened(distinct(failures).slice(-maxSyncLines));
+  return shortened(distinct(failures).slice(-maxSyncLines), hide);
 }
 
 const maxRepeatedErrors = 3;
 
 /** The error lines that recur apart from their numbers, the most frequent first, each as it came last. */
-export function repeatedErrors(log: string): readonly RepeatedLine[] {
+export function repeatedErrors(log: string, hide?: Hide): readonly RepeatedLine[] {
   const lines = linesOf(log);
   const errors = lines.flatMap((line, at) => (isError(line) ? { line, at } : []));
   return [...Map.groupBy(errors, ({ line }) => gistOf(line)).values()]
@@ -80,7 +86,7 @@ export function repeatedErrors(log: string): readonly RepeatedLine[] {
       const [firstAt = 0, lastAt = 0] = [same[0]?.at, same.at(-1)?.at];
       const usualGap = (lastAt - firstAt) / (same.length - 1);
       const isOngoing = same.length > 2 && lines.length - 1 - lastAt <= 2 * usualGap;
-      return shortened([withoutPrefix(lines[lastAt] ?? '')]).map((text) => ({
+      return shortened([withoutPrefix(lines[lastAt] ?? '')], hide).map((text) => ({
         text,
         count: same.length,
         ...(isOngoing && { isOngoing }),
@@ -98,12 +104,13 @@ function isError(line: string): boolean {
 
 /** Whether Redis wrote the line while it was a replica. */
 export function isOfReplica(line: string): boolean {
-  return parseLogLine(line)?.role === 'replica';
+  return parseLogLine(withoutClasses(line))?.role === 'replica';
 }
 
 /** A line of Redis without its process id, time and level; any other line as it is. */
 export function withoutPrefix(line: string): string {
-  return parseLogLine(line)?.text ?? line;
+  const words = withoutClasses(line);
+  return (parseLogLine(words)?.text ?? words) + line.slice(words.length);
 }
 
 /** What stays the same when a message is repeated, by one container or by its siblings. */
@@ -126,7 +133,7 @@ export function withoutColours(log: string): string {
 
 function linesOf(log: string): readonly string[] {
   // Redis quotes a refused line as it is, and a script often leaves redis-cli's CR in one.
-  return log
+  return withoutColours(log)
     .replaceAll(/^>>> '.*\r[^\n]*'$/gm, (line) => line.replaceAll('\r', '\\r'))
     .split(/\r\n?|\n/)
     .map((line) => line.trimEnd())
@@ -144,10 +151,10 @@ function distinct(lines: readonly string[]): readonly string[] {
   return [...byGist.values()];
 }
 
-function shortened(lines: readonly string[]): readonly string[] {
-  return lines
-    .map((line) => (line.length > maxLineChars ? withoutPrefix(line) : line))
-    .map((line) =>
-      line.length > maxLineChars ? `${line.slice(0, maxLineChars).toWellFormed()}…` : line,
-    );
+function shortened(lines: readonly string[], hide: Hide = (line) => line): readonly string[] {
+  const cut = (whole: string): string => {
+    const line = whole.length > maxLineChars ? withoutPrefix(whole) : whole;
+    return line.length > maxLineChars ? `${line.slice(0, maxLineChars).toWellFormed()}…` : line;
+  };
+  return lines.map((line) => keepingClasses(line, (words) => cut(hide(words))));
 }

@@ -1,3 +1,5 @@
+import { lineClass } from './line-classes.ts';
+
 /** What the refusal of a change says, in the words of the API server, Helm or embedded. */
 export interface RefusedChange {
   readonly kind: string;
@@ -13,12 +15,14 @@ const objectPatterns = [
   new RegExp(`cannot patch "${name}" with kind ${kind}`),
   new RegExp(`(^|\\d: |^apply )${kind}[ /]${name}(:| is invalid)`),
 ];
-const immutable =
-  /is immutable|cannot (be changed|change roleRef)|may not change|updates to statefulset spec/;
+const isImmutable = lineClass(
+  'immutable',
+  /is immutable|cannot (be changed|change roleRef)|may not change|updates to statefulset spec/,
+);
 
 /** Null when the message names no object. */
 export function refusedChange(message: string): RefusedChange | null {
   const found = objectPatterns.map((pattern) => pattern.exec(message)?.groups).find(Boolean);
   if (!found?.kind || !found.name) return null;
-  return { kind: found.kind, name: found.name, isImmutable: immutable.test(message) };
+  return { kind: found.kind, name: found.name, isImmutable: isImmutable(message) };
 }

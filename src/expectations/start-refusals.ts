@@ -1,5 +1,9 @@
 /** The words with which a server or Sentinel refuses to start, for the causes and for "can never start". */
 
+import { redactionMark } from '../model/text/hidden-values.ts';
+import { lineClass } from './line-classes.ts';
+import { withoutPrefix } from './log-lines.ts';
+
 /** What embedded logs, before the host's name, where a Sentinel older than 6.2 would exit. */
 export const unresolvedHostText = 'A Sentinel before 6.2 exits here, because it cannot resolve';
 
@@ -30,6 +34,12 @@ const patterns = {
 
 export type StartRefusal = keyof typeof patterns;
 
+const refusals = Object.entries(patterns).map(([id, pattern]) => ({
+  id: id as StartRefusal,
+  pattern,
+  isIn: lineClass(id, (line) => pattern.test(withoutPrefix(line))),
+}));
+
 /** These are about the data files, which another start finds unchanged. */
 export const dataRefusals: readonly StartRefusal[] = [
   'newer-format',
@@ -49,10 +59,10 @@ export interface LoggedRefusal {
 
 /** The refusals in these lines, which have no prefix. The most specific one comes first. */
 export function refusalsIn(lines: readonly string[]): readonly LoggedRefusal[] {
-  return Object.entries(patterns).flatMap(([id, pattern]) =>
-    lines.flatMap((line) => {
+  return refusals.flatMap(({ id, pattern, isIn }) =>
+    lines.filter(isIn).map((line) => {
       const match = pattern.exec(line);
-      return match ? { id: id as StartRefusal, line, detail: match[1] ?? '' } : [];
+      return { id, line, detail: match ? (match[1] ?? '') : redactionMark };
     }),
   );
 }

@@ -3,6 +3,7 @@ import type { ContainerState } from '../model/kube/pod.ts';
 import type { ProviderName } from '../model/plan.ts';
 import { providerTraits } from '../model/provider-traits.ts';
 import type { PullRefusal } from '../model/report.ts';
+import { lineClass } from './line-classes.ts';
 
 /** The kubelet retries after 10 s (images) or a second (objects), so an error must outlast that. */
 export const kubeletRetryMs = 10_000;
@@ -13,9 +14,12 @@ const transientPullMs = 90_000;
 const permanentReasons = ['InvalidImageName', 'ErrImageNeverPull'];
 const retriedReasons = ['ErrImagePull', 'ImagePullBackOff', 'RegistryUnavailable'];
 /** The registry answered that it has no such image. */
-const noSuchImage = /code = NotFound|: not found|(manifest|name) unknown|no match for platform/i;
+const isNoSuchImage = lineClass(
+  'no-such-image',
+  /code = NotFound|: not found|(manifest|name) unknown|no match for platform/i,
+);
 /** It refused access, which a pull secret that was created along with the pod may still grant. */
-const accessDenied = /access denied|denied:|unauthorized|403 Forbidden/i;
+const isPullDenied = lineClass('pull-denied', /access denied|denied:|unauthorized|403 Forbidden/i);
 
 /** Whether a failed pull's message is a registry's HTTP 429. */
 export function isRateLimited(message: string | null): boolean {
@@ -25,8 +29,8 @@ export function isRateLimited(message: string | null): boolean {
 /** Null for a failed pull that says nothing about the image: a timeout, a rate limit, HTTP 5xx. */
 export function pullRefusal(message: string | null): PullRefusal | null {
   if (message === null || isRateLimited(message)) return null;
-  if (accessDenied.test(message)) return 'denied';
-  if (noSuchImage.test(message)) return 'not-found';
+  if (isPullDenied(message)) return 'denied';
+  if (isNoSuchImage(message)) return 'not-found';
   return /no such host/.test(message) ? 'no-address' : null;
 }
 

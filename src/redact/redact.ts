@@ -1,3 +1,4 @@
+import { keepingClasses } from '../expectations/line-classes.ts';
 import type { EventBody } from '../model/event.ts';
 import { hideSecretsOfUrls, redactionMark } from '../model/text/hidden-values.ts';
 import { encodingsOf, escapesPattern } from '../model/text/secret-encodings.ts';
@@ -52,8 +53,9 @@ export function redactor({ anywhere: all, asWords, weak = [], unknown = [] }: Se
 
 /** Redacts the event's sentences. Its other fields are evidence and stay as they are. */
 export function redactEvent<E extends EventBody>(event: E, redact: Redact): E {
-  const hide: Redact =
+  const hideWords: Redact =
     event.kind === 'probe-tries' ? (text) => hideSecretsOfUrls(redact(text)) : redact;
+  const hide: Redact = (text) => keepingClasses(text, hideWords);
   const visit = (value: unknown, name: string, isOfPod: boolean): unknown => {
     // The reasons of a pod and its containers are Kubernetes' codes, which are judged.
     const isSentence = sentenceFields.has(name) && !(isOfPod && name === 'reason');

@@ -1,3 +1,4 @@
+import { lineClass } from '../../expectations/line-classes.ts';
 import { budgetSlackMs } from '../../expectations/outage-budget.ts';
 import type { BlockingWorkload } from '../../model/event/lifecycle.ts';
 import type { RunEvent } from '../../model/event.ts';
@@ -287,7 +288,7 @@ function isInvolved(
 }
 
 /** How a server rejects a connection beyond `maxclients` (networking.c, acceptCommonHandler). */
-const maxClientsError = /max number of clients/;
+const isMaxClientsError = lineClass('max-clients', /max number of clients/);
 
 /** Whether a line that is shown with the failure quotes that rejection. */
 function namesMaxClients(
@@ -300,7 +301,7 @@ function namesMaxClients(
     ...[...exits, ...blocked, ...syncs].flatMap(({ lines }) => lines),
     ...exits.flatMap(({ warnings }) => warnings),
     ...blocked.flatMap(({ reasons }) => reasons),
-  ].some((line) => maxClientsError.test(line));
+  ].some(isMaxClientsError);
 }
 
 /** Whether a read of the keys was rejected between the start of this fault and of the next. */
@@ -311,8 +312,7 @@ export function reachedMaxClients(
   // The final reads come after the last fault's span.
   const untilUs = faults.some(({ beginUs }) => beginUs >= fault.endUs) ? fault.endUs : Infinity;
   return [...ofKind(events, 'canary'), ...ofKind(events, 'counter-read')].some(
-    ({ atUs, error }) =>
-      atUs >= fault.beginUs && atUs <= untilUs && maxClientsError.test(error ?? ''),
+    ({ atUs, error }) => atUs >= fault.beginUs && atUs <= untilUs && isMaxClientsError(error ?? ''),
   );
 }
 

@@ -1,4 +1,5 @@
 /** Keeps advice to the probes, hooks and settings that the set-up has. What is unknown may be there. */
+import { stoppingProbe } from '../../expectations/kube-messages.ts';
 import type { PodFeature } from '../../model/event/places.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
@@ -58,8 +59,7 @@ export const findWhatStops =
 /** An exit code does not say who stopped a container, but an Event of the kubelet does. */
 export function whoStopped({ diagnosis }: CauseContext): string | null {
   const events = diagnosis.exits.flatMap(({ warnings }) => warnings);
-  const reasons = ['Unhealthy: Liveness', 'Unhealthy: Startup', 'FailedPostStartHook'];
-  return events.some((text) => reasons.some((reason) => text.startsWith(reason)))
+  return stoppingProbe(events) || events.some((text) => text.startsWith('FailedPostStartHook'))
     ? null
     : "read what the pod's containers logged before the exit";
 }

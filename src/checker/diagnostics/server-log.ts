@@ -1,6 +1,9 @@
 /** The reasons that Redis logs when it refuses to start or to sync, each with its own remedy. */
+
+import { type LineClass, lineClass } from '../../expectations/line-classes.ts';
 import { withoutPrefix } from '../../expectations/log-lines.ts';
 import { refusalsIn, type StartRefusal } from '../../expectations/start-refusals.ts';
+import { isNeedlessPassword } from '../../expectations/workloads/redis-error.ts';
 import { redisConf } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import {
@@ -145,24 +148,30 @@ export function startRefusal(lines: readonly string[], isSentinel: boolean): Log
   return first ? reasons[first.id]({ detail: first.detail, directive, isSentinel }) : null;
 }
 
-const needlessPassword = /without any password configured|no password is set/;
-const wrongPassword = /WRONGPASS|invalid password/;
-const missingPassword = /NOAUTH/;
+const isWrongPassword = lineClass('wrong-password', /WRONGPASS|invalid password/);
+const isMissingPassword = lineClass('missing-password', /NOAUTH/);
+const isOverBufferLimit = lineClass('over-buffer-limit', /output buffer limits/);
 
 /** Whether a replica's log line says that its master refused its login. */
 export function isLoginRefusal(line: string): boolean {
-  return [needlessPassword, wrongPassword, missingPassword].some((pattern) => pattern.test(line));
+  return isNeedlessPassword(line) || isWrongPassword(line) || isMissingPassword(line);
 }
 
 /** Whether a replica's log line says that it got no connection to its master (replication.c). */
-export function isConnectFailure(line: string): boolean {
-  return /Unable to connect to|Timeout connecting to|Error condition on socket for SYNC/.test(line);
-}
+export const isConnectFailure: LineClass = lineClass(
+  'no-connection',
+  /Unable to connect to|Timeout connecting to|Error condition on socket for SYNC/,
+);
+
+/** Whether a Sentinel's log line says that it found no replica to promote. */
+export const isNoGoodReplica: LineClass = lineClass(
+  'no-good-replica',
+  /-failover-abort-no-good-slave/,
+);
 
 /** Why a sync failed, by the lines of the replicas and their masters (replication.c, networking.c). */
 export function syncRefusal(lines: readonly string[]): LoggedReason | null {
-  const hasLine = (pattern: RegExp) => lines.some((line) => pattern.test(line));
-  if (hasLine(needlessPassword)) {
+  if (lines.some(isNeedlessPassword)) {
     return {
       text: 'sends a password, and its master has none',
       despiteMasterauth:
@@ -174,7 +183,7 @@ export function syncRefusal(lines: readonly string[]): LoggedReason | null {
       },
     };
   }
-  if (hasLine(wrongPassword)) {
+  if (lines.some(isWrongPassword)) {
     return {
       text: 'sends a password that its master rejects',
       despiteMasterauth:
@@ -187,7 +196,7 @@ export function syncRefusal(lines: readonly string[]): LoggedReason | null {
       },
     };
   }
-  if (hasLine(missingPassword)) {
+  if (lines.some(isMissingPassword)) {
     return {
       text: 'does not log in to its master, which requires a password',
       despiteMasterauth:
@@ -199,7 +208,7 @@ export function syncRefusal(lines: readonly string[]): LoggedReason | null {
       },
     };
   }
-  if (hasLine(/output buffer limits/)) {
+  if (lines.some(isOverBufferLimit)) {
     return {
       text: 'is disconnected by its master for exceeding the output buffer limit',
       advice: {

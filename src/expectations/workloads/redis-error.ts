@@ -1,4 +1,5 @@
 /** Recognises the errors of Redis and its clients in an application's log. */
+import { firstClassOf, type LineClass, lineClass } from '../line-classes.ts';
 import { ownLibraryError, sharedLibraryError } from './library-errors.ts';
 
 const errorReply =
@@ -14,19 +15,17 @@ const failure =
   /error|exception|fatal|panic|fail|unable|can't|cannot|could not|refused|reset|closed|lost|timeout|timed out/i;
 
 /** Whether a line quotes an error that a server answered. */
-export function isErrorReply(line: string): boolean {
-  return errorReply.test(line);
-}
+export const isErrorReply: LineClass = lineClass('error-reply', errorReply);
 
 /** Whether a line has a reply of Redis, or an error of a client library or of its socket. */
-export function isRedisError(line: string): boolean {
-  return (
+export const isRedisError: LineClass = lineClass(
+  'redis-error',
+  (line) =>
     isErrorReply(line) ||
     refusalIn(line) !== undefined ||
     libraryException.test(line) ||
-    isConnectError(line)
-  );
-}
+    isConnectError(line),
+);
 
 /** For choosing a line to quote, never for a verdict: `"redis": "up", "failed": 0` matches too. */
 export function mayExplainFailure(line: string): boolean {
@@ -42,7 +41,7 @@ function isConnectError(line: string): boolean {
 }
 
 /** Some libraries, such as redis-py, drop the code of an error reply and keep its text. */
-const lastingReplies = Object.entries({
+const lastingReply = firstClassOf({
   READONLY: /\bREADONLY\b|against a read only replica/,
   WRONGPASS: /\bWRONGPASS\b|invalid username-password pair/,
   NOAUTH:
@@ -53,18 +52,22 @@ const lastingReplies = Object.entries({
   MISCONF: /\bMISCONF\b/,
   NOSCRIPT: /\bNOSCRIPT\b(?!>)|NoScriptError|No matching script/,
 });
-const needlessPassword = /called without any password configured|but no password is set/;
+/** Whether a line quotes the refusal of a password by a server that has none. */
+export const isNeedlessPassword: LineClass = lineClass(
+  'needless-password',
+  /called without any password configured|but no password is set/,
+);
 /** Any client may get these replies during a failover. */
 const failoverReply = /\b(?:CLUSTERDOWN|MASTERDOWN|NOREPLICAS|NOGROUP|MOVED(?= \d+))\b/;
 
 /** The code of the lasting error reply that a text quotes; null when there is none. */
 export function quotedReply(text: string): string | null {
-  return lastingReplies.find(([, pattern]) => pattern.test(text))?.[0] ?? null;
+  return lastingReply(text) ?? null;
 }
 
 /** The code of any refusal that a line quotes. INFO errorstats counts it under its first word. */
 export function refusalIn(line: string): string | undefined {
-  if (needlessPassword.test(line)) return 'ERR AUTH';
+  if (isNeedlessPassword(line)) return 'ERR AUTH';
   return quotedReply(line) ?? failoverReply.exec(line)?.[0];
 }
 

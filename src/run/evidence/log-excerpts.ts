@@ -1,9 +1,4 @@
-import {
-  exitLines,
-  repeatedErrors,
-  syncLines,
-  withoutColours,
-} from '../../expectations/log-lines.ts';
+import { exitLines, repeatedErrors, syncLines } from '../../expectations/log-lines.ts';
 import type { DiagnosticEvent } from '../../model/event/diagnostics.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { asMap } from '../../model/json-value.ts';
@@ -63,7 +58,7 @@ export function exitExcerpts(
         containerLogText(logs, pod.uid, container.name, previous);
       const text = endedInstanceLog(container, logOf(false), logOf(true));
       if (text === undefined) return [];
-      return excerpt('exit', pod, container.name, exitLines(redact(withoutColours(text))));
+      return excerpt('exit', pod, container.name, exitLines(text, redact));
     }),
   );
 }
@@ -80,7 +75,7 @@ export function syncExcerpts(
     if (!container || !text) return [];
     const earlier = containerLogText(before, pod.uid, container, false) ?? '';
     const since = text.startsWith(earlier) ? text.slice(earlier.length) : text;
-    const lines = syncLines(redact(withoutColours(since)));
+    const lines = syncLines(since, redact);
     return lines.length === 0 ? [] : excerpt('sync', pod, container, lines);
   });
 }
@@ -108,9 +103,8 @@ export function repeatedErrorEvents(
       last?.restarts === restarts && last.logChars <= text.length ? last.logChars : 0;
     // A cut within a line could leave a part of a secret that is not recognised.
     const from = text.lastIndexOf('\n', Math.max(readChars, text.length - maxSearchedChars)) + 1;
-    const unread = withoutColours(text.slice(from));
-    if (repeatedErrors(unread).length === 0) return [];
-    const errors = repeatedErrors(redact(unread));
+    const errors = repeatedErrors(text.slice(from), redact);
+    if (errors.length === 0) return [];
     return [
       { kind: 'repeated-errors', pod, uid, container, restarts, logChars: text.length, errors },
     ];

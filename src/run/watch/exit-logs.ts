@@ -59,7 +59,7 @@ export function watchExitLogs(context: ExitLogContext): Disposable {
         ? endedInstanceLog(state, ...(await Promise.all([logOf(false), logOf(true)])))
         : await logOf(false);
     if (!log || deadline.aborted) return;
-    const lines = (isOwn ? exitLines : lastLines)(redact(withoutColours(log)));
+    const lines = (isOwn ? exitLines : lastLines)(log, redact);
     const about = isOwn ? 'own-exit' : 'other-exit';
     if (lines.length > 0)
       recorder.record({ kind: 'log-excerpt', about, pod: name, uid, container, lines }, exitUs);

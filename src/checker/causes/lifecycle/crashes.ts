@@ -1,3 +1,4 @@
+import { isNotFound, stoppingProbe } from '../../../expectations/kube-messages.ts';
 import type { ContainerExit } from '../../../model/verdict/diagnosis.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import type { StartSymptom, Symptom } from '../../../model/verdict/symptom.ts';
@@ -89,14 +90,13 @@ function byStoppers(otherwise: string): NonNullable<Cause['narrow']> {
 /** Where an Event says that a probe or a hook stopped the container, only that one is named. */
 function byEvents(context: CauseContext, general: Advice): Advice {
   const events = lastingExits(context).flatMap(({ warnings }) => warnings);
-  const hasEvent = (start: string) => events.some((text) => text.startsWith(start));
-  const probe = ['Startup', 'Liveness'].find((name) => hasEvent(`Unhealthy: ${name} probe`));
-  if (hasEvent('FailedPostStartHook')) {
+  const probe = stoppingProbe(events);
+  if (events.some((text) => text.startsWith('FailedPostStartHook'))) {
     const summary = 'Correct the postStart hook: when it fails, the kubelet stops the container';
     return inExitingWorkload(context, { ...general, summary, remedy: null });
   }
   if (probe === undefined) return inExitingWorkload(context, general);
-  const summary = `Correct the ${probe.toLowerCase()} probe, which fails: it must pass on a healthy server, and allow for the time that the server needs to start`;
+  const summary = `Correct the ${probe} probe, which fails: it must pass on a healthy server, and allow for the time that the server needs to start`;
   return inExitingWorkload(context, { ...general, summary, remedy: null });
 }
 
@@ -122,7 +122,7 @@ function unmounted({ diagnosis, world }: CauseContext) {
     ({ object, reasons }) =>
       liveServerPods(world).some(({ name }) => name === object) &&
       // A slow attachment has the same reason, and says nothing about the manifests.
-      reasons.some((text) => text.startsWith('FailedMount') && text.includes('not found')),
+      reasons.some((text) => text.startsWith('FailedMount') && isNotFound(text)),
   );
 }
 

@@ -1,6 +1,7 @@
 import type { Candidates } from '../../../redis/promotion-bars.ts';
 import * as remedies from '../../../remedy/remedies.ts';
 import { barredVictims, tooFewMasters, tooFewVotes } from '../../availability/votes.ts';
+import { isNoGoodReplica } from '../../diagnostics/server-log.ts';
 import {
   type Advice,
   atSentinelSetting,
@@ -113,8 +114,7 @@ export const promotionCauses = [
     explanation:
       'The Sentinels were in TILT mode, and marked the master as down only afterwards. By then its replicas had been without it for more than ten times down-after-milliseconds, so they promote none of them',
     matches: (symptoms, { repeats = [] }) =>
-      has(symptoms, 'tilt') &&
-      repeats.some(({ text }) => text.includes('-failover-abort-no-good-slave')),
+      has(symptoms, 'tilt') && repeats.some(({ text }) => isNoGoodReplica(text)),
     fix: {
       summary:
         'Let the Sentinels use stable addresses instead of host names, or raise down-after-milliseconds to a tenth of the longest block that they must survive',

@@ -1,3 +1,4 @@
+import { lineClass } from '../../../expectations/line-classes.ts';
 import type { ContainerState } from '../../../model/kube/pod.ts';
 import type { StartSymptom } from '../../../model/verdict/symptom.ts';
 import type { Violation } from '../../../model/verdict/violation.ts';
@@ -35,25 +36,24 @@ export function unsettledSymptoms(violations: readonly Violation[]): readonly St
   );
 }
 
+const isCommandMissing = lineClass(
+  'command-missing',
+  /unknown command '?(cluster|info|ping|role)\b/i,
+);
+/** A line of CLUSTER NODES begins with `ID IP:PORT@BUS`. */
+const hasSpaceInAddress = lineClass('space-in-address', /\b\w{40} [^ @]* [^@']*@/);
+const isBusProtected = lineClass(
+  'bus-protected',
+  /cluster-bus-port-protected-mode is enabled but tls-cluster is disabled/,
+);
+
 /** The symptoms in texts that quote a server's reply. */
 export function replySymptoms(texts: readonly string[]): readonly StartSymptom[] {
-  const has = (pattern: RegExp) => texts.some((text) => pattern.test(text));
-  if (has(/unknown command '?(cluster|info|ping|role)\b/i)) return [{ kind: 'command-missing' }];
-  // A line of CLUSTER NODES begins with `ID IP:PORT@BUS`.
-  return has(/\b\w{40} [^ @]* [^@']*@/) ? [{ kind: 'space-in-address' }] : [];
+  if (texts.some(isCommandMissing)) return [{ kind: 'command-missing' }];
+  return texts.some(hasSpaceInAddress) ? [{ kind: 'space-in-address' }] : [];
 }
-
-/** Log lines with which a program says why it does not start. */
-const logPatterns: readonly (readonly [pattern: RegExp, symptom: StartSymptom])[] = [
-  [
-    /cluster-bus-port-protected-mode is enabled but tls-cluster is disabled/,
-    { kind: 'bus-protected' },
-  ],
-];
 
 /** The symptoms in the last log lines of pods that did not start. */
 export function logSymptoms(lines: readonly string[]): readonly StartSymptom[] {
-  return logPatterns
-    .filter(([pattern]) => lines.some((line) => pattern.test(line)))
-    .map(([, symptom]) => symptom);
+  return lines.some(isBusProtected) ? [{ kind: 'bus-protected' }] : [];
 }

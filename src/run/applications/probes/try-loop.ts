@@ -1,3 +1,4 @@
+import { keepingClasses } from '../../../expectations/line-classes.ts';
 import { decisiveLine, probeLogFile } from '../../../expectations/probe-output.ts';
 import { answerText, isRedirect, type ProbeTry } from '../../../model/application/probes/events.ts';
 import {
@@ -251,15 +252,16 @@ function detailOf(
 ): string {
   const oneLine = (text: string): string =>
     printable(hideSecretsOfUrls(redact(text)).replaceAll(/\s+/g, ' ').trim());
-  const whole = redact(output);
-  const line = target.kind === 'url' ? whole : decisiveLine(whole);
-  const all = oneLine(line);
-  // A page and an error's line say what is wrong at their start, and a program at its end.
-  const cut =
-    target.kind === 'url' || line !== whole
-      ? `${all.slice(0, maxOutputLength)}…`
-      : `…${all.slice(-maxOutputLength)}`;
-  const shown = all.length > maxOutputLength ? cut.toWellFormed() : all;
-  const more = line === whole ? '' : ` (more in ${probeLogFile(name)})`;
+  const line = target.kind === 'url' ? output : decisiveLine(output);
+  const shown = keepingClasses(line, (words) => {
+    const all = oneLine(words);
+    // A page and an error's line say what is wrong at their start, and a program at its end.
+    const cut =
+      target.kind === 'url' || line !== output
+        ? `${all.slice(0, maxOutputLength)}…`
+        : `…${all.slice(-maxOutputLength)}`;
+    return all.length > maxOutputLength ? cut.toWellFormed() : all;
+  });
+  const more = line === output ? '' : ` (more in ${probeLogFile(name)})`;
   return `${oneLine(reason).slice(0, maxOutputLength)}${shown === '' ? '' : `: ${shown}`}${more}`;
 }

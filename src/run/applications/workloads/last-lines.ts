@@ -28,11 +28,11 @@ export async function recordLog(
     if (text === null || removedInstance.test(text)) continue;
     // After code 0 an empty log is evidence too.
     if (text.trim() === '' && exitCode !== 0) continue;
-    const log = redact(withoutColours(text));
-    const last = exitLines(log);
+    const log = withoutColours(text);
+    const last = exitLines(log, redact);
     // A test suite prints much after the error that ties its failure to Redis.
     const error = last.some(isRedisError) ? undefined : log.split('\n').findLast(isRedisError);
-    const lines = [...exitLines(error ?? ''), ...last];
+    const lines = [...exitLines(error ?? '', redact), ...last];
     const isOrderly =
       exitCode === 0 && !log.split('\n').some(isRedisError) && !(await mayBeKilled(context, pod));
     recorder.record({
@@ -57,7 +57,7 @@ export async function recordUnreadyLogs(
     const container = containers.find(({ state, ready }) => state === 'running' && !ready)?.name;
     if (container === undefined) continue;
     const log = await provider.logs(pod, container, {}, withTimeout(signal)).catch(() => '');
-    const lines = exitLines(redact(withoutColours(log)));
+    const lines = exitLines(log, redact);
     if (lines.length > 0) recorder.record({ kind: 'workload-log', faultId, pod, container, lines });
   }
 }

@@ -72,7 +72,7 @@ export async function recordRepeatedLines(
     for (const [workload, own] of Map.groupBy(lasting, ({ source }) => source.workload)) {
       const quoted = own.find(({ line }) => mayExplainFailure(line)) ?? own[0];
       if (quoted === undefined) continue;
-      const seen = { pod: quoted.source.pod.name, lines: exitLines(redact(quoted.line)) };
+      const seen = { pod: quoted.source.pod.name, lines: exitLines(quoted.line, redact) };
       recorder.record({ kind: 'workload-repeats', faultId, workload, ...seen });
       open = open.filter(({ source }) => source.workload !== workload);
     }
@@ -100,7 +100,7 @@ export async function recordLastLines(
     const again = lines?.filter((line) => suspects.get(key)?.includes(shapeOf(line))) ?? [];
     const line = again.find(mayExplainFailure) ?? again[0];
     if (line === undefined) continue;
-    const seen = { workload, pod: pod.name, lines: exitLines(redact(line)) };
+    const seen = { workload, pod: pod.name, lines: exitLines(line, redact) };
     recorder.record({ kind: 'workload-repeats', faultId, ...seen, isBrief: true });
   }
 }

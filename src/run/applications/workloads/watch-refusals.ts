@@ -89,7 +89,7 @@ export async function watchRefusals(
         for (const { workload, pod, error, line, isBare } of lasting) {
           decided.add(workload);
           const counted = rise(error, before, await context.countErrors());
-          const seen = { workload, pod, error, lines: exitLines(redact(line)), sinceUs, counted };
+          const seen = { workload, pod, error, lines: exitLines(line, redact), sinceUs, counted };
           recorder.record({
             kind: 'workload-refused',
             faultId,

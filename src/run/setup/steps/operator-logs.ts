@@ -75,7 +75,8 @@ export async function operatorError(
     if (!names.includes(workloadOf(pod))) continue;
     for (const { name } of pod.containers) {
       const line = lastError(
-        redact(await provider.logs(pod.name, name, {}, signal).catch(() => '')),
+        await provider.logs(pod.name, name, {}, signal).catch(() => ''),
+        redact,
       );
       if (line !== null) return `operator ${workloadOf(pod)} logs: ${line}`;
     }
@@ -100,11 +101,12 @@ const shownAfter = 300;
  * The last line about a refusal by the API server, because the errors that follow one are usually
  * its consequences; else the last about any error. Indented lines belong to a stack trace.
  */
-function lastError(log: string): string | null {
+function lastError(log: string, redact: RunContext['redact']): string | null {
   const lines = log.split('\n').filter((line) => /^\S/.test(line));
   for (const word of [/\bforbidden\b/i, /\b(error|fatal|panic)\b/i]) {
-    const line = lines.findLast((one) => word.test(one));
-    if (line === undefined) continue;
+    const found = lines.findLast((one) => word.test(one));
+    if (found === undefined) continue;
+    const line = redact(found);
     const at = line.search(word);
     const [from, to] = [Math.max(0, at - shownBefore), at + shownAfter];
     return `${from > 0 ? '…' : ''}${line.slice(from, to).trim()}${to < line.length ? '…' : ''}`;
