@@ -18,6 +18,8 @@ import { printable } from './model/text/printable.ts';
 import { didYouMean } from './model/text/suggestion.ts';
 import { type FailOn, parseFailOn } from './model/verdict/warning.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from './plan/plan-source.ts';
+import { shown, shownCall } from './platform/outlet.ts';
+import { filterOf } from './redact/filter.ts';
 import type { Progress } from './run/watch/progress.ts';
 import type { CommandContext } from './trials/runs.ts';
 
@@ -263,7 +265,7 @@ function withProgress<Result>(
   const stop = new AbortController();
   const say = (line: string) => {
     try {
-      if (!stop.signal.aborted) onProgress?.(printable(line));
+      if (!stop.signal.aborted) onProgress?.(printable(shown(line)));
     } catch (cause) {
       stop.abort(new InterruptedError('stopped because onProgress threw', { cause }));
     }
@@ -300,7 +302,7 @@ async function abortable<Result>(
   signal?.addEventListener('abort', abort);
   calls.running++;
   try {
-    return await work(own.signal);
+    return await shownCall(filterOf, () => work(own.signal));
   } catch (error) {
     throw own.signal.aborted ? own.signal.reason : error;
   } finally {

@@ -3,13 +3,15 @@
 import { parseArguments } from './cli/arguments.ts';
 import { errorJson } from './cli/error-json.ts';
 import { whenLauncherDies } from './cli/launcher/launcher.ts';
-import { describeError, InterruptedError, UsageError } from './model/errors.ts';
+import { InterruptedError, UsageError } from './model/errors.ts';
 import { allowingPrograms } from './model/release-file.ts';
-import { printable, printableJson } from './model/text/printable.ts';
+import { printableJson } from './model/text/printable.ts';
 import { exitCodes } from './model/verdict/verdict.ts';
 import { exitProcess, flushOutput } from './platform/exit.ts';
+import { printError, verbatim, withOutlet } from './platform/outlet.ts';
 import { healWhenUnexpected, outliveOutput } from './platform/unexpected.ts';
 import { agentArgument } from './provider/embedded/agent-command.ts';
+import { filterOf } from './redact/filter.ts';
 import { jobArgument } from './run/jobs/job-command.ts';
 
 const abort = new AbortController();
@@ -33,13 +35,13 @@ async function main(argv: readonly string[]): Promise<number> {
     case 'help': {
       const { helpText } = await import('./cli/help.ts');
       const { paint } = await import('./cli/colour.ts');
-      const heading = (text: string) => paint(process.stdout, 'heading', text);
-      process.stdout.write(helpText(invocation.about, { all: invocation.all, heading }));
+      const heading = (text: string) => paint(verbatim.stdout, 'heading', text);
+      verbatim.stdout.write(helpText(invocation.about, { all: invocation.all, heading }));
       return 0;
     }
     case 'version': {
       const { toolVersion } = await import('./platform/tool-version.ts');
-      process.stdout.write(`${toolVersion}\n`);
+      verbatim.stdout.write(`${toolVersion}\n`);
       return 0;
     }
     case 'run': {
@@ -72,7 +74,7 @@ async function main(argv: readonly string[]): Promise<number> {
     }
     case 'completion': {
       const { completionScript } = await import('./cli/completion.ts');
-      process.stdout.write(completionScript(invocation.shell));
+      verbatim.stdout.write(completionScript(invocation.shell));
       return 0;
     }
     case 'clean': {
@@ -85,17 +87,17 @@ async function main(argv: readonly string[]): Promise<number> {
     }
     case 'manifests': {
       const { shippedTextWithApp } = await import('./kube/shipped.ts');
-      process.stdout.write(await shippedTextWithApp(invocation.topology));
+      verbatim.stdout.write(await shippedTextWithApp(invocation.topology));
       return 0;
     }
     case 'schema': {
       const { schemaText } = await import('./cli/schema-command.ts');
-      process.stdout.write(schemaText(invocation.of));
+      verbatim.stdout.write(schemaText(invocation.of));
       return 0;
     }
     case 'explain': {
       const { explainText } = await import('./cli/explain-command.ts');
-      process.stdout.write(explainText(invocation.id));
+      verbatim.stdout.write(explainText(invocation.id));
       return 0;
     }
     case 'check': {
@@ -118,18 +120,15 @@ async function main(argv: readonly string[]): Promise<number> {
 }
 
 function exitCodeOf(error: unknown): number {
-  process.stderr.write(printable(`redis-k8s-chaos: ${describeError(error)}\n`));
+  printError(error);
   if (process.argv.includes('--json')) {
-    process.stdout.write(printableJson({ error: errorJson(error, null) }));
+    verbatim.stdout.write(printableJson({ error: errorJson(error, null) }));
   }
   if (error instanceof UsageError) return exitCodes.usage;
   return error instanceof InterruptedError ? exitCodes.interrupted : exitCodes.error;
 }
 
-if (process.argv[2] === agentArgument) {
-  // The embedded provider starts this same bundle again as the agent of its node.
-  void import('./provider/embedded/agent/agent.ts').then(({ runAgent }) => runAgent());
-} else {
+function runProcess(): void {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(signal, () => abort.abort(new InterruptedError(`stopped by ${signal}`)));
   }
@@ -143,3 +142,8 @@ if (process.argv[2] === agentArgument) {
     .finally(() => flushOutput(abort.signal))
     .then((code) => exitProcess(code === 0 && lostOutput() !== null ? exitCodes.error : code));
 }
+
+if (process.argv[2] === agentArgument) {
+  // The embedded provider starts this same bundle again as the agent of its node.
+  void import('./provider/embedded/agent/agent.ts').then(({ runAgent }) => runAgent());
+} else withOutlet(filterOf, runProcess);

@@ -1,10 +1,11 @@
 /** The Action's main step: runs the step, then ends the process. */
 
 import { mainStep } from './action/main-step.ts';
-import { describeError, InterruptedError } from './model/errors.ts';
-import { printable } from './model/text/printable.ts';
+import { InterruptedError } from './model/errors.ts';
 import { exitProcess } from './platform/exit.ts';
+import { printError, withOutlet } from './platform/outlet.ts';
 import { healWhenUnexpected, outliveOutput } from './platform/unexpected.ts';
+import { filterOf } from './redact/filter.ts';
 
 async function runStep(): Promise<number> {
   // A cancelled job gets SIGINT, SIGTERM 7.5 s later, and 2.5 s after that the whole process tree
@@ -19,11 +20,11 @@ async function runStep(): Promise<number> {
   try {
     return (await mainStep(abort.signal)) === 'success' ? 0 : 1;
   } catch (error) {
-    process.stderr.write(`redis-k8s-chaos: ${printable(describeError(error))}\n`);
+    printError(error);
     return 1;
   }
 }
 
 // A socket that a library left open must not keep the job waiting; everything of ours is closed by
 // now.
-void runStep().then(exitProcess);
+void withOutlet(filterOf, runStep).then(exitProcess);

@@ -1,9 +1,9 @@
 /** The Action's post step: undoes what a killed main step left, then ends the process. */
 
 import { postStep } from './action/post-step.ts';
-import { describeError, InterruptedError } from './model/errors.ts';
-import { printable } from './model/text/printable.ts';
+import { InterruptedError } from './model/errors.ts';
 import { exitProcess } from './platform/exit.ts';
+import { printError } from './platform/outlet.ts';
 
 /** The last steps of a cancelled job get 5 minutes. Each undo has its own, shorter deadline. */
 const timeoutMs = 240_000;
@@ -17,7 +17,7 @@ async function runStep(): Promise<number> {
     const until = AbortSignal.any([abort.signal, AbortSignal.timeout(timeoutMs)]);
     return (await postStep(until)) === 'success' ? 0 : 1;
   } catch (error) {
-    process.stderr.write(`redis-k8s-chaos: cannot clean up: ${printable(describeError(error))}\n`);
+    printError(error, 'cannot clean up: ');
     return 1;
   }
 }

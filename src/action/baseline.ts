@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
-import * as core from '@actions/core';
 import { comparisonMarkdown, meaningCaveat } from '../report/compare/comparison-text.ts';
 import { usualThresholdPercent } from '../report/compare/previous-run.ts';
 import { folded } from '../report/markdown.ts';
 import { compareFolders } from '../stored/compare-folders.ts';
 import { commentNote, commentVerdict } from './comment.ts';
+import { logAnnotation } from './step-log.ts';
 import { addToSummary } from './summary.ts';
 
 export const worseThanBaseline = 'The run is worse than its baseline';
@@ -31,7 +31,7 @@ export function compareWithBaseline(
   reportDir: string,
 ): { readonly isWorse: boolean; readonly text?: string; readonly note: string } {
   if (!existsSync(baseline)) {
-    core.warning(`there is no ${baseline} yet, so nothing was compared`, {
+    logAnnotation('warning', `there is no ${baseline} yet, so nothing was compared`, {
       title: 'redis-k8s-chaos: no baseline',
     });
     return { isWorse: false, note: '⚠️ There is no baseline yet, so nothing was compared.' };
@@ -43,7 +43,8 @@ export function compareWithBaseline(
   });
   const text = comparisonMarkdown(comparison);
   if (comparison.starved) {
-    core.warning(
+    logAnnotation(
+      'warning',
       `this run or ${baseline} was starved of CPU, so only lost writes and checks were compared`,
       { title: 'redis-k8s-chaos: times not compared' },
     );
@@ -53,7 +54,8 @@ export function compareWithBaseline(
     return { isWorse: false, text, note: folded(`Not worse than the baseline${caveat}`, [text]) };
   }
   const worse = [...comparison.figures, ...comparison.checks].filter(({ regressed }) => regressed);
-  core.error(
+  logAnnotation(
+    'error',
     `worse than ${baseline} in ${worse.map(({ id }) => id).join(', ')}; the job summary has the figures`,
     {
       title: 'redis-k8s-chaos: worse than the baseline',

@@ -8,6 +8,7 @@ import { changeLines, changeMarkdown, shownVerdict, waysMarkdown } from '../chan
 import { isComparison } from '../lint/catalogue.ts';
 import type { Plan } from '../model/plan.ts';
 import { allowingPrograms } from '../model/release-file.ts';
+import { shownIn } from '../platform/outlet.ts';
 import { withinLimit } from '../report/markdown.ts';
 import { type Launch, newRunId } from '../run/launch.ts';
 import type { RunsOptions } from '../trials/runs.ts';
@@ -51,7 +52,7 @@ export async function changeStep(
   };
   const request = { ...inputs, base, defaultProvider, workflowInputs: planInputs() } as const;
   const hooks = { permit: allowingPrograms, objectTo };
-  const result = await checkChange({ ...request, ...hooks }, plan, running, signal);
+  const result = shownIn(await checkChange({ ...request, ...hooks }, plan, running, signal));
   const { verdict, changed, upgradeVerdict } = result;
   setOutputs({ verdict, changed: String(changed), 'upgrade-verdict': upgradeVerdict });
   await addToSummary(withinLimit(changeMarkdown(result, 'summary', ofBaseline), 'the log'));

@@ -6,6 +6,7 @@ import type { LintFinding, LintResult } from '../lint/result.ts';
 import { writeSarif } from '../lint/sarif.ts';
 import { adviceLines, inNamespace, lintText, totalLines } from '../lint/text.ts';
 import { manualLink } from '../model/text/manual-link.ts';
+import { shownIn } from '../platform/outlet.ts';
 import { escapedCell, folded } from '../report/markdown.ts';
 import { fixMarkdown } from '../report/text/fix-text.ts';
 import { commentNote, commentVerdict } from './comment.ts';
@@ -32,9 +33,10 @@ export async function lintStep(
 
 /** Writes the log, the summary, the comment and the verdict. The caller annotates the findings. */
 async function reportLint(
-  result: LintResult,
+  given: LintResult,
   { failOn, sarif }: ActionInputs,
 ): Promise<'success' | 'failure'> {
+  const result = shownIn(given);
   const { findings } = result;
   if (sarif !== null) await writeSarif(sarif, result, workspace());
   logText(lintText(result, 'verbose'));

@@ -3,6 +3,7 @@ import * as core from '@actions/core';
 import { describeError, UsageError } from '../model/errors.ts';
 import { allowingPrograms } from '../model/release-file.ts';
 import { escapeControls } from '../model/text/printable.ts';
+import { hideInError } from '../platform/outlet.ts';
 import { isInterrupted } from '../run/run.ts';
 import { planFrom } from '../source/plan-from.ts';
 import { usingReportFolder } from '../stored/folder-claim.ts';
@@ -29,6 +30,7 @@ export async function mainStep(signal: AbortSignal): Promise<'success' | 'failur
     endComment(outcome);
     return outcome;
   } catch (error) {
+    hideInError(error);
     setOutputs({ verdict: 'error' });
     if (error instanceof UsageError) {
       const folder = folderOfLoneComment();

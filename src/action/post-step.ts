@@ -1,12 +1,10 @@
-import * as core from '@actions/core';
-import { printable } from '../model/text/printable.ts';
 import { systemClock } from '../platform/clock.ts';
 import { type PollResult, waitFor } from '../platform/wait.ts';
 import type { Undo } from '../provider/provider.ts';
 import { type FoundJournal, findJournals } from '../run/undo/journal.ts';
 import { undoJournal } from '../run/undo/undo-journal.ts';
 import { type ActionState, readState } from './state.ts';
-import { logAnnotation } from './step-log.ts';
+import { logAnnotation, logText } from './step-log.ts';
 
 /** `main` has ended when the runner starts `post`, but a killed one may still be shutting down. */
 const ownerTimeoutMs = 15_000;
@@ -43,9 +41,9 @@ async function undoRun(state: ActionState, signal: AbortSignal): Promise<'succes
 
   const keeps = isKept(state);
   const outcome = await undoJournal(journal, signal, (undo) => keeps && keepable.has(undo.kind));
-  for (const undo of outcome.undone) core.info(`undid ${nameOf(undo)}`);
-  for (const note of outcome.notes) core.info(printable(note));
-  for (const undo of outcome.kept) core.info(`kept, as asked: ${nameOf(undo)}`);
+  for (const undo of outcome.undone) logText(`undid ${nameOf(undo)}`);
+  for (const note of outcome.notes) logText(note);
+  for (const undo of outcome.kept) logText(`kept, as asked: ${nameOf(undo)}`);
   for (const { undo, reason } of outcome.failed) {
     logAnnotation('error', `cannot undo ${nameOf(undo)}: ${reason}`, {
       title: `redis-k8s-chaos: left behind by run ${state.runId}`,
@@ -84,7 +82,7 @@ function ownerGone(state: ActionState, signal: AbortSignal): Promise<FoundJourna
 }
 
 function nothing(why: string): 'success' {
-  core.info(`nothing to undo: ${why}`);
+  logText(`nothing to undo: ${why}`);
   return 'success';
 }
 

@@ -1,6 +1,7 @@
 import * as core from '@actions/core';
 import { formatMs, progressTime } from '../model/duration.ts';
 import { printable } from '../model/text/printable.ts';
+import { shown } from '../platform/outlet.ts';
 import { type Line, plainText } from '../report/text/terminal-lines.ts';
 import type { Progress } from '../run/watch/progress.ts';
 
@@ -53,7 +54,7 @@ export function openStepLog(stepMs: () => number): Progress {
 
 /** Prints text that others may have written, such as pod logs and server replies. */
 export function logText(text: string, prefix = ''): void {
-  for (const line of text.trimEnd().split(/\r?\n/)) core.info(printable(`${prefix}${line}`));
+  for (const line of shown(text).trimEnd().split(/\r?\n/)) core.info(printable(`${prefix}${line}`));
 }
 
 /** Prints a result without wrapping it, so that GitHub finds the secrets to mask. */
@@ -63,7 +64,7 @@ export function logLines(lines: readonly Line[]): void {
 
 /** Folds what `print` logs. GitHub still shows the annotations among it beside the code. */
 export function logFolded(title: string, print: () => void): void {
-  core.startGroup(title);
+  core.startGroup(oneLine(title));
   try {
     print();
   } finally {
@@ -78,9 +79,9 @@ export function logAnnotation(
   properties: core.AnnotationProperties,
 ): void {
   const say = { error: core.error, warning: core.warning, notice: core.notice };
-  say[level](printable(message), properties);
+  say[level](printable(shown(message)), properties);
 }
 
 function oneLine(text: string): string {
-  return printable(text.replace(/\s+/g, ' '));
+  return printable(shown(text).replace(/\s+/g, ' '));
 }

@@ -1,5 +1,6 @@
 import * as core from '@actions/core';
 import { readTextOrNull } from '../platform/files.ts';
+import { logAnnotation } from './step-log.ts';
 
 /**
  * Puts the report's summary.md under the job, if there is one. The runner drops any summary above 1
@@ -18,6 +19,10 @@ export async function addToSummary(text: string): Promise<void> {
     await core.summary.addRaw(text, true).write();
   } catch (error) {
     // The report folder has the summary too, so this does not change the verdict.
-    core.warning(`the job summary could not be written: ${(error as Error).message}`);
+    logAnnotation(
+      'warning',
+      `the job summary could not be written: ${(error as Error).message}`,
+      {},
+    );
   }
 }

@@ -1,7 +1,9 @@
 /** Leaves the whole check's answer in its report folder. */
+
 import { existsSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { UsageError } from '../model/errors.ts';
+import { shownIn } from '../platform/outlet.ts';
 import { commentFile } from '../report/comment.ts';
 import { answerCards } from '../report/html/answer-cards.ts';
 import { causes } from '../report/html/first-screen.ts';
@@ -49,7 +51,7 @@ export function writeChangePage(
       throw error;
     }
   }
-  const stored = withoutInputs(result);
+  const stored = shownIn(withoutInputs(result));
   writeOverview(reportDir, changeOverview(stored, reportDir));
   const write = (name: string, text: string) => writeFileSync(join(reportDir, name), text);
   write('summary.md', withinLimit(changeMarkdown(stored, 'summary'), overviewFile));

@@ -4,14 +4,13 @@ import { cureLines } from '../change/cure/text.ts';
 import { changeLines, shownVerdict } from '../change/result-text.ts';
 import { writeSarif } from '../lint/sarif.ts';
 import { allowingPrograms } from '../model/release-file.ts';
-import { printableJson } from '../model/text/printable.ts';
 import { exitCodes } from '../model/verdict/verdict.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { launch } from '../run/launch.ts';
 import type { RunHead } from '../trials/trial.ts';
 import { verifyingFix } from '../trials/verify-fix.ts';
-import { printLines } from './print-summary.ts';
+import { printResult } from './print-summary.ts';
 import { progressOf, type RunOutput } from './run-command.ts';
 
 interface ChangeInvocation extends RunOutput {
@@ -40,8 +39,7 @@ export async function changeCommand(
   if (sarif && result.lint) await writeSarif(sarif, result.lint);
   if (invocation.annotations)
     (await import('../action/lint-step.ts')).annotateFindings(result.lint?.findings ?? []);
-  if (invocation.json) process.stdout.write(printableJson(result));
-  else printLines(changeLines(result, invocation.verbose));
+  printResult(result, invocation.json, (safe) => changeLines(safe, invocation.verbose));
   return exitCodes[shownVerdict(result)];
 }
 
@@ -57,7 +55,6 @@ export async function cureCommand(
   const result = await judgeEdits({ base, planPath, source, accepted }, options).finally(() =>
     progress.end(),
   );
-  if (invocation.json) process.stdout.write(printableJson(result));
-  else printLines(cureLines(result));
+  printResult(result, invocation.json, cureLines);
   return exitCodes[result.verdict];
 }

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Report } from '../model/report.ts';
-import { printableJson } from '../model/text/printable.ts';
 import { exitCodeFor } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
 import { keepYoungGenerationSmall } from '../platform/memory.ts';
@@ -10,7 +9,7 @@ import { suiteLines } from '../report/suite/suite-table.ts';
 import { judgeAgain } from '../stored/judge-stored.ts';
 import { isSuiteFolder, judgeSuiteAgain } from '../stored/judge-suite.ts';
 import { readStoredReport } from '../stored/stored-reports.ts';
-import { printLines, printSummary } from './print-summary.ts';
+import { printResult, runLines } from './print-summary.ts';
 
 /**
  * `check REPORT_DIR`: judges the stored evidence again with the code that judged the run, so
@@ -28,14 +27,12 @@ export function checkCommand(invocation: {
   keepYoungGenerationSmall();
   if (isSuiteFolder(reportDir)) {
     const suite = judgeSuiteAgain(reportDir, judgeStored);
-    if (invocation.json) process.stdout.write(printableJson(suite));
-    else printLines(suiteLines(suite, reportDir, verbose));
+    printResult(suite, invocation.json, (safe) => suiteLines(safe, reportDir, verbose));
     return exitCodeFor(suite, invocation.failOn);
   }
   const report = judgeStored(reportDir);
   const files = reportFiles(report).filter((file) => existsSync(join(reportDir, file)));
-  if (invocation.json) process.stdout.write(printableJson(report));
-  else printSummary(verbose, report, reportDir, null, files);
+  printResult(report, invocation.json, (safe) => runLines(verbose, safe, reportDir, null, files));
   return exitCodeFor(report, invocation.failOn);
 }
 

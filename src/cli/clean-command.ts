@@ -1,6 +1,7 @@
-import { printable, printableJson } from '../model/text/printable.ts';
+import { printableJson } from '../model/text/printable.ts';
 import { exitCodes } from '../model/verdict/verdict.ts';
 import { draftFolderPrefix } from '../patch/draft-paths.ts';
+import { print, printError, shownIn, verbatim } from '../platform/outlet.ts';
 import { privateFolderPrefix, removeDeadFolders } from '../platform/private-folder.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { claimForCleaning, findJournals, journalDir } from '../run/undo/journal.ts';
@@ -16,10 +17,10 @@ export async function cleanCommand(
   signal: AbortSignal,
 ): Promise<number> {
   const say = (text: string) => {
-    if (!output.quiet && !output.json) process.stdout.write(`${text}\n`);
+    if (!output.quiet && !output.json) print(`${text}\n`);
   };
   const removed = [draftFolderPrefix(), privateFolderPrefix()].flatMap(removeDeadFolders);
-  for (const folder of removed) say(printable(`removed the copied files in ${folder}`));
+  for (const folder of removed) say(`removed the copied files in ${folder}`);
   let undone = 0;
   const failures: string[] = [];
   const notes: string[] = [];
@@ -37,19 +38,15 @@ export async function cleanCommand(
     for (const { kind } of outcome.undone) say(`run ${journal.runId}: undid ${kind}`);
     for (const note of outcome.notes.map((line) => `run ${journal.runId}: ${line}`)) {
       notes.push(note);
-      say(printable(note));
+      say(note);
     }
     for (const { undo, reason } of outcome.failed) {
       failures.push(`run ${journal.runId}: ${undo.kind}: ${reason}`);
     }
   }
-  for (const failure of failures) {
-    process.stderr.write(printable(`redis-k8s-chaos: cannot undo ${failure}\n`));
-  }
+  for (const failure of failures) printError(failure, 'cannot undo ');
   if (undone + removed.length + failures.length === 0) say('nothing to clean');
-  if (output.json)
-    process.stdout.write(
-      printableJson({ undone, failures, ...(notes.length > 0 && { notes }) }, 0),
-    );
+  const result = { undone, failures, ...(notes.length > 0 && { notes }) };
+  if (output.json) verbatim.stdout.write(printableJson(shownIn(result), 0));
   return failures.length > 0 ? exitCodes.error : exitCodes.pass;
 }

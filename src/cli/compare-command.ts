@@ -1,5 +1,4 @@
 import { UsageError } from '../model/errors.ts';
-import { printable, printableJson } from '../model/text/printable.ts';
 import { exitCodes, type Verdict } from '../model/verdict/verdict.ts';
 import { worst } from '../report/compare/compare.ts';
 import {
@@ -15,6 +14,7 @@ import { resultColumns } from '../report/text/terminal-lines.ts';
 import { type Compared, compareSetups, type Folders } from '../stored/compare-folders.ts';
 import { compareSuites, involvesSuite, type SuiteComparison } from '../stored/compare-suites.ts';
 import { holdsOnlySuites, matrixOfFolders, writeMatrix } from '../stored/matrix-folders.ts';
+import { printResult } from './print-summary.ts';
 
 interface Invocation extends Folders {
   readonly markdown: boolean;
@@ -40,9 +40,7 @@ export function compareCommand(invocation: Invocation): number {
     throw new UsageError('--report-dir: compare writes a page only for suites with --side-by-side');
   if (involvesSuite(invocation)) return compareRows(invocation);
   const compared = compareSetups(invocation);
-  process.stdout.write(
-    json ? printableJson(jsonOf(compared)) : printable(formatComparison(compared, markdown)),
-  );
+  printResult(jsonOf(compared), json, () => formatComparison(compared, markdown));
   return exitCodeOf([compared]);
 }
 
@@ -58,7 +56,7 @@ function compareRows(invocation: Invocation): number {
     ...rows.map((row) => `${title(row.id)}\n${formatComparison(row, markdown)}`),
     ...(notes.length > 0 ? [`${title('Not compared')}\n${notes.join('')}`] : []),
   ];
-  process.stdout.write(json ? printableJson(rowsJson(compared)) : printable(texts.join('\n')));
+  printResult(rowsJson(compared), json, () => texts.join('\n'));
   return exitCodeOf(rows, verdictsOf(notCompared));
 }
 
@@ -71,9 +69,7 @@ function tabulateSuites(invocation: Invocation, folders: readonly string[]): num
   const text = markdown
     ? matrixMarkdown(matrix)
     : matrixText(matrix, process.stdout.columns || resultColumns) + page;
-  process.stdout.write(
-    json ? printableJson({ ...(pair && rowsJson(pair)), ...matrix }) : printable(text),
-  );
+  printResult({ ...(pair && rowsJson(pair)), ...matrix }, json, () => text);
   if (pair) return exitCodeOf(pair.rows, verdictsOf(pair.notCompared));
   const outcomesOf = ({ cells, isUnfinished }: Matrix['setups'][number]): readonly Verdict[] => [
     ...cells.flat().map(({ outcome }) => outcome),

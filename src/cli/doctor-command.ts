@@ -5,6 +5,7 @@ import { findProgram } from '../provider/embedded/agent/image/tools.ts';
 import { probeDisks } from '../provider/embedded/disk-probe.ts';
 import { probeEmbedded } from '../provider/embedded/probe.ts';
 import { needsDisks } from '../source/target/fault-fit.ts';
+import { printResult } from './print-summary.ts';
 
 interface Diagnosis {
   readonly provider: 'embedded' | 'kind';
@@ -19,15 +20,13 @@ export async function doctorCommand(
   signal: AbortSignal,
 ): Promise<number> {
   const diagnoses = [await diagnoseEmbedded(signal), await diagnoseKind(signal)];
-  if (output.json) {
-    process.stdout.write(`${JSON.stringify({ node: process.version, diagnoses }, null, 2)}\n`);
-  } else {
-    process.stdout.write(`Node ${process.version} on ${process.platform}\n`);
-    for (const { provider, ok, detail, remedy } of diagnoses) {
-      process.stdout.write(`${ok ? 'ok     ' : 'missing'} ${provider}: ${detail}\n`);
-      if (remedy !== null) process.stdout.write(`        ${remedy}\n`);
-    }
-  }
+  printResult({ node: process.version, diagnoses }, output.json, (safe) => [
+    `Node ${safe.node} on ${process.platform}`,
+    ...safe.diagnoses.flatMap(({ provider, ok, detail, remedy }) => [
+      `${ok ? 'ok     ' : 'missing'} ${provider}: ${detail}`,
+      ...(remedy === null ? [] : [`        ${remedy}`]),
+    ]),
+  ]);
   return diagnoses.some(({ ok }) => ok) ? exitCodes.pass : exitCodes.error;
 }
 

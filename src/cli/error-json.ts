@@ -1,12 +1,12 @@
 import {
   ChaosError,
   DeadlineError,
-  describeError,
   InterruptedError,
   type Position,
   UsageError,
   WriteError,
 } from '../model/errors.ts';
+import { shownError } from '../platform/outlet.ts';
 
 /** An error as `--json` prints it for programs, instead of a result or next to one. */
 interface ErrorJson {
@@ -36,7 +36,7 @@ const fixes: Readonly<Record<ErrorJson['code'], string>> = {
 export function errorJson(error: unknown, log: string | null): ErrorJson {
   const code = codeOf(error);
   const position = error instanceof UsageError ? error.position : null;
-  return { code, detail: describeError(error), fix: fixes[code], log, position };
+  return { code, detail: shownError(error), fix: fixes[code], log, position };
 }
 
 function codeOf(error: unknown): ErrorJson['code'] {

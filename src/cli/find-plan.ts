@@ -1,12 +1,13 @@
 /** Finds the plan of a command, and the folder from which that plan's paths start. */
+
 import { existsSync, globSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { plansIn, unusedPlansNote } from '../init/plan/plan-file.ts';
 import { isMap } from '../model/json-value.ts';
 import { isReleaseFile } from '../model/release-file.ts';
-import { printable } from '../model/text/printable.ts';
 import type { PlanValues } from '../plan/plan-values.ts';
 import { pathKind } from '../platform/files.ts';
+import { print } from '../platform/outlet.ts';
 import { isHelmfile, needsProgram } from '../source/gitops/helmfile.ts';
 import { checkoutsAround, Repository } from '../source/gitops/repository.ts';
 import { readPlan } from '../source/plan-from.ts';
@@ -25,7 +26,7 @@ export async function findPlan(
 ): Promise<Invocation> {
   const [here, root] = [process.cwd(), rootAround(process.cwd())];
   const flags = given.flags.values;
-  const say = (text: string | null) => text && process.stderr.write(printable(`${text}\n`));
+  const say = (text: string | null) => text && print(`${text}\n`, 'stderr');
   let { planPath } = given;
   if (planPath === null) {
     planPath = await onlyPlan(root, flags, signal);

@@ -3,10 +3,11 @@ import { createInterface } from 'node:readline/promises';
 import { ReadStream } from 'node:tty';
 import { init } from '../init/init.ts';
 import { initText } from '../init/init-text.ts';
-import { printable, printableJson } from '../model/text/printable.ts';
 import { standardInput } from '../platform/input-text.ts';
+import { print } from '../platform/outlet.ts';
 import { checkPlan } from '../run/check-plan.ts';
 import type { Invocation } from './arguments.ts';
+import { printResult } from './print-summary.ts';
 
 const answerTimeoutMs = 120_000;
 
@@ -19,7 +20,7 @@ export async function initCommand(
     !json && process.stdout.isTTY && (process.stdin.isTTY || snapshot === standardInput);
   const ask = isOnTerminal ? (question: string) => askTerminal(question, signal) : undefined;
   const result = await init('.', { ...invocation, checkPlan, ask }, signal);
-  process.stdout.write(json ? printableJson(result) : printable(initText(result)));
+  printResult(result, json, initText);
   return 0;
 }
 
@@ -31,13 +32,13 @@ async function askTerminal(question: string, signal: AbortSignal): Promise<boole
   // The terminal itself edits the line and sends SIGINT.
   const lines = createInterface({ input, terminal: false, signal: deadline });
   try {
-    process.stdout.write(printable(`${question} [y/n, or Enter to decide later] `));
+    print(`${question} [y/n, or Enter to decide later] `);
     for await (const line of lines) {
       if (line.trim() === '') return null;
       if (/^(y|yes|n|no)$/i.test(line.trim())) return /y/i.test(line);
-      process.stdout.write('Answer y or n: ');
+      print('Answer y or n: ');
     }
-    process.stdout.write('\n');
+    print('\n');
     return null;
   } finally {
     lines.close();

@@ -3,12 +3,14 @@ import { lint } from '../lint/lint.ts';
 import { rowsText } from '../lint/live/text.ts';
 import { writeSarif } from '../lint/sarif.ts';
 import { lintText, totalLines } from '../lint/text.ts';
-import { printable, printableJson } from '../model/text/printable.ts';
 import { exitCodes } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import { systemClock } from '../platform/clock.ts';
+import { print, shownCall } from '../platform/outlet.ts';
+import { filterOf } from '../redact/filter.ts';
 import type { Address } from '../redis/address.ts';
+import { printResult } from './print-summary.ts';
 
 interface LintInvocation {
   readonly planPath: string | null;
@@ -46,20 +48,25 @@ export async function lintCommand(
   if (serve) {
     const { serveLive } = await import('../lint/live/serve.ts');
     const { namespace = null } = flags.values;
-    const log = (text: string) => process.stdout.write(printable(`${text}\n`));
-    return serveLive({ address: serve, namespace, clock: systemClock, read, log }, signal);
+    const log = (text: string) => print(`${text}\n`);
+    // A monitor forgets the secrets of each reading.
+    const readOnce = (until: AbortSignal) => shownCall(filterOf, () => read(until));
+    return serveLive(
+      { address: serve, namespace, clock: systemClock, read: readOnce, log },
+      signal,
+    );
   }
   const cluster = live && (await read(signal));
   const result = cluster ?? (await lint(planPath, flags, signal));
-  if (cluster && !json) process.stdout.write(printable(rowsText(cluster)));
+  if (cluster && !json) printResult(cluster, false, rowsText);
   if (sarif !== null) await writeSarif(sarif, result);
   if (annotations) {
     const { annotateFindings } = await import('../action/lint-step.ts');
     annotateFindings(result.findings);
-    process.stdout.write(printable(`${totalLines(result).join('\n')}\n`));
+    printResult(result, false, totalLines);
   } else {
     const detail = quiet ? 'quiet' : verbose ? 'verbose' : 'short';
-    process.stdout.write(json ? printableJson(result) : printable(lintText(result, detail)));
+    printResult(result, json, (safe) => lintText(safe, detail));
   }
   return failsOn(failOn, result) ? exitCodes.fail : exitCodes.pass;
 }

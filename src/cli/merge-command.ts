@@ -1,8 +1,8 @@
 import { describeError, WriteError } from '../model/errors.ts';
 import type { Report } from '../model/report.ts';
-import { printableJson } from '../model/text/printable.ts';
 import { exitCodeFor, exitCodes } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
+import { printError } from '../platform/outlet.ts';
 import { answerLabels, answerText } from '../report/answers/answers.ts';
 import { reservationOf, verdictText } from '../report/answers/losses.ts';
 import { commentFile } from '../report/comment.ts';
@@ -19,7 +19,7 @@ import { shortWarningLines, warningLines } from '../report/text/warning-text.ts'
 import { partsBelow, writeMergedSuite } from '../stored/part-folders.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
 import { refuseInputs, reportsBelow } from '../stored/stored-reports.ts';
-import { printLines } from './print-summary.ts';
+import { printResult } from './print-summary.ts';
 
 interface MergeInvocation {
   readonly reportDirs: readonly string[];
@@ -44,10 +44,9 @@ export function mergeCommand(invocation: MergeInvocation): number {
   const reports = reportDirs.flatMap((folder) => reportsBelow(folder));
   const merged = mergeReports(reports);
   const written = writeMerged(merged, reports, reportDir);
-  if (json) process.stdout.write(printableJson(merged));
-  else printLines(mergedLines(merged, reportDir, verbose));
+  printResult(merged, json, (safe) => mergedLines(safe, reportDir, verbose));
   if (written === null) return exitCodeFor(merged, invocation.failOn);
-  process.stderr.write(`redis-k8s-chaos: ${written}\n`);
+  printError(written);
   return exitCodes.error;
 }
 
@@ -61,11 +60,10 @@ function mergeSuite(
     writeMergedSuite(suite, parts, reportDir);
   } catch (error) {
     if (!(error instanceof WriteError)) throw error;
-    process.stderr.write(`redis-k8s-chaos: ${describeError(error)}\n`);
+    printError(error);
     exitCode = exitCodes.error;
   }
-  if (json) process.stdout.write(printableJson(suite));
-  else printLines(suiteLines(suite, reportDir, verbose));
+  printResult(suite, json, (safe) => suiteLines(safe, reportDir, verbose));
   return exitCode;
 }
 

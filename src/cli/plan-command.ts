@@ -2,9 +2,9 @@ import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
 import { upgradeWarnings } from '../lint/next-release.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
-import { printable, printableJson } from '../model/text/printable.ts';
 import { formatPlan } from '../plan/format.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
+import { print, verbatim } from '../platform/outlet.ts';
 import { hideChartSecrets } from '../redact/chart-secrets.ts';
 import { withSafeProbeNames } from '../redact/probe-secrets.ts';
 import { hiddenValuesComment } from '../report/replay.ts';
@@ -17,6 +17,7 @@ import { planFrom } from '../source/plan-from.ts';
 import { selectionRemarks } from '../source/select/plan-selection.ts';
 import type { PreparedStep } from '../source/step.ts';
 import { refuseObstacle } from '../source/target/choose-provider.ts';
+import { printResult } from './print-summary.ts';
 
 export interface PlanInvocation {
   readonly planPath: string | null;
@@ -59,8 +60,10 @@ async function printPlan(invocation: PlanInvocation, signal: AbortSignal): Promi
   const { standIns = [], redisService } = setup;
   if (invocation.json) {
     const leftOut = (setup.leftOut ?? []).map(nameOf);
-    process.stdout.write(
-      printableJson({ plan: shown, objects, now, warnings, leftOut, standIns, redisService }),
+    printResult(
+      { plan: shown, objects, now, warnings, leftOut, standIns, redisService },
+      true,
+      () => '',
     );
     return 0;
   }
@@ -93,6 +96,7 @@ async function printPlan(invocation: PlanInvocation, signal: AbortSignal): Promi
     ...(setup.upgrade?.changes ?? []).map((change) => `# upgrade: ${change}`),
     ...warnings.map((warning) => `# warning: ${warning}`),
   ];
-  process.stdout.write(`${formatPlan(shown)}${printable(comments.join('\n'))}\n`);
+  verbatim.stdout.write(formatPlan(shown));
+  for (const comment of comments) print(`${comment}\n`);
   return 0;
 }

@@ -1,6 +1,7 @@
 import { formatMs, progressTime } from '../model/duration.ts';
 import type { PhaseName } from '../model/event/lifecycle.ts';
 import { printable } from '../model/text/printable.ts';
+import { shown } from '../platform/outlet.ts';
 import type { Awaited, Progress } from '../run/watch/progress.ts';
 import { paint } from './colour.ts';
 
@@ -31,28 +32,28 @@ export function openProgress(options: ProgressOptions): Progress {
   const { stream, verbose, elapsedMs } = options;
   let zeroMs: number | null = null;
   const live = stream.isTTY && process.env.TERM !== 'dumb';
-  const shown = (live ? liveProgress : plainProgress)({
+  const display = (live ? liveProgress : plainProgress)({
     ...options,
     timeText: () =>
       zeroMs === null ? ' '.repeat(progressTime(0).length) : progressTime(elapsedMs() - zeroMs),
     isListed: (name) => verbose || name === undefined || milestones.has(name),
   });
-  const oneLine = (text: string) => printable(text.replaceAll(/[\n\t]/g, ' '));
+  const oneLine = (text: string) => printable(shown(text).replaceAll(/[\n\t]/g, ' '));
   return {
     begin() {
       // The run that verifies a fix begins inside the last phase of the first one.
-      shown.end();
+      display.end();
       zeroMs ??= elapsedMs();
     },
-    phase: (label, name) => shown.phase(oneLine(label), name),
+    phase: (label, name) => display.phase(oneLine(label), name),
     say(text, tone) {
-      if (tone && tone !== 'detail') shown.say(paint(stream, tone, printable(text)));
-      else if (verbose || !tone) shown.say(printable(text));
+      if (tone && tone !== 'detail') display.say(paint(stream, tone, printable(shown(text))));
+      else if (verbose || !tone) display.say(printable(shown(text)));
     },
-    status: (text) => shown.status(oneLine(text)),
-    waiting: ({ what, timeoutMs }) => shown.waiting?.({ what: oneLine(what), timeoutMs }),
-    pulse: (text) => shown.pulse?.(oneLine(text)),
-    end: () => shown.end(),
+    status: (text) => display.status(oneLine(text)),
+    waiting: ({ what, timeoutMs }) => display.waiting?.({ what: oneLine(what), timeoutMs }),
+    pulse: (text) => display.pulse?.(oneLine(text)),
+    end: () => display.end(),
   };
 }
 
@@ -124,7 +125,7 @@ function liveProgress({ stream, elapsedMs, timeText, isListed }: DisplayOptions)
     null;
   let status = '';
   let pulse = '';
-  /** Waits may overlap; the oldest is shown. */
+  /** Waits may overlap; the oldest is display. */
   const waits = new Set<Awaited & { readonly beginMs: number }>();
   let rowsDrawn = 0;
   let timer: NodeJS.Timeout | undefined;

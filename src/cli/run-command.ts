@@ -3,18 +3,18 @@ import * as patchLint from '../lint/proposals.ts';
 import { lintSettings } from '../lint/reported.ts';
 import { InterruptedError, WriteError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
-import { printableJson } from '../model/text/printable.ts';
 import { exitCodeFor, exitCodes } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import { systemClock } from '../platform/clock.ts';
+import { printError, verbatim } from '../platform/outlet.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { interruptedLines } from '../report/result-text.ts';
 import { launch, newRunId } from '../run/launch.ts';
 import type { Progress } from '../run/watch/progress.ts';
 import { verifyingFix } from '../trials/verify-fix.ts';
 import { errorJson } from './error-json.ts';
-import { printLines, printSummary } from './print-summary.ts';
+import { printResult, runLines } from './print-summary.ts';
 import { openProgress } from './progress.ts';
 
 export interface RunOutput {
@@ -28,7 +28,7 @@ export interface RunOutput {
 export function progressOf({ quiet, verbose }: Pick<RunOutput, 'quiet' | 'verbose'>): Progress {
   const startUs = systemClock.nowUs();
   const elapsedMs = (): number => (systemClock.nowUs() - startUs) / 1000;
-  return openProgress({ stream: process.stderr, quiet, verbose, elapsedMs });
+  return openProgress({ stream: verbatim.stderr, quiet, verbose, elapsedMs });
 }
 
 /** `run`: the exit codes are those of docs/reference/cli.md. */
@@ -47,19 +47,15 @@ export async function runCommand(
     patchLint,
     invocation: { planPath: output.planPath, flags: output.flags.values },
   });
-  if (output.json) {
-    const { report, failure } = result;
-    const log = join(result.reportDir, 'events.ndjson');
-    const error = failure === null ? {} : { error: errorJson(failure, log) };
-    process.stdout.write(printableJson({ ...report, ...error }));
-  } else if (result.failure instanceof InterruptedError && !output.verbose) {
-    printLines(interruptedLines(result.report, plan.reportDir));
-  } else {
-    printSummary(output.verbose, result.report, plan.reportDir, result.lastTime);
-  }
-  if (result.failure instanceof WriteError) {
-    process.stderr.write(`redis-k8s-chaos: ${result.failure.message}\n`);
-  }
-  if (result.failure instanceof InterruptedError) return exitCodes.interrupted;
-  return exitCodeFor(result.report, output.failOn);
+  const { report, failure } = result;
+  const log = join(result.reportDir, 'events.ndjson');
+  const error = failure === null ? {} : { error: errorJson(failure, log) };
+  printResult({ ...report, ...error }, output.json, (safe) =>
+    failure instanceof InterruptedError && !output.verbose
+      ? interruptedLines(safe, plan.reportDir)
+      : runLines(output.verbose, safe, plan.reportDir, result.lastTime),
+  );
+  if (failure instanceof WriteError) printError(failure.message);
+  if (failure instanceof InterruptedError) return exitCodes.interrupted;
+  return exitCodeFor(report, output.failOn);
 }

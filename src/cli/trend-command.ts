@@ -1,9 +1,9 @@
-import { printable, printableJson } from '../model/text/printable.ts';
 import { exitCodeFor } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
 import type { TrendOptions } from '../report/trend/trend.ts';
 import { trendMarkdown, trendText } from '../report/trend/trend-table.ts';
 import { trendOfFolders, writeTrend } from '../stored/trend-folders.ts';
+import { printResult } from './print-summary.ts';
 
 export interface TrendInvocation extends TrendOptions {
   readonly reportDirs: readonly string[];
@@ -23,10 +23,8 @@ export function trendCommand(invocation: TrendInvocation): number {
   const { reportDirs, reportDir, json, markdown, quiet, failOn } = invocation;
   const trend = trendOfFolders(reportDirs, invocation);
   writeTrend(trend, reportDir);
-  process.stdout.write(
-    json
-      ? printableJson(trend)
-      : printable(markdown ? trendMarkdown(trend) : trendText(trend, reportDir, quiet)),
+  printResult(trend, json, (safe) =>
+    markdown ? trendMarkdown(safe) : trendText(safe, reportDir, quiet),
   );
   return exitCodeFor(trend, failOn);
 }

@@ -6,7 +6,7 @@ import { openDraft } from '../patch/draft.ts';
 import { withOwnPaths, withOwnPathsIn } from '../patch/draft-paths.ts';
 import { migrationEntries, migrationFile, migrationMarkdown } from '../patch/migration/text.ts';
 import type { Draft } from '../patch/ports.ts';
-import { redactError } from '../redact/redact.ts';
+import { hideInError, shownIn } from '../platform/outlet.ts';
 import { usingReportFolder } from '../stored/folder-claim.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
 import type { CommandContext } from '../trials/runs.ts';
@@ -39,7 +39,7 @@ export function fix(request: FixRequest, context: CommandContext): Promise<FixRe
     }
   };
   return (request.lintOnly ? withConfinedSchemas(work) : work()).catch((error: unknown) => {
-    redactError(error, withOwnPaths);
+    hideInError(error, withOwnPaths);
     throw error;
   });
 }
@@ -124,7 +124,7 @@ async function fixDraft(
     },
   });
   context.signal.throwIfAborted();
-  const ended = withOwnPathsIn(write ? writeIfAllowed(concluded, draft) : concluded);
+  const ended = shownIn(withOwnPathsIn(write ? writeIfAllowed(concluded, draft) : concluded));
   const result = lintOnly ? ended : { ...ended, page: join(reportDir, 'index.html') };
   folder.write('fix.json', `${JSON.stringify(result, null, 2)}\n`);
   if (!lintOnly) (await import('./page.ts')).writeFixPage(reportDir, result);

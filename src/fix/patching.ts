@@ -11,8 +11,8 @@ import type { Comparison } from '../patch/migration/risks.ts';
 import { type ServerChange, serverChanges } from '../patch/migration/servers.ts';
 import type { Draft, LeftProposal, MadeChange, PatchResult } from '../patch/ports.ts';
 import { randomFields } from '../patch/side-effects.ts';
-import { type Redact, redactor } from '../redact/redact.ts';
-import { secretsOf } from '../redact/secrets.ts';
+import { hiding } from '../redact/filter.ts';
+import type { Redact } from '../redact/redact.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import type { Source } from '../source/source.ts';
 import { type Review, reviewWithObjection } from '../trials/trial.ts';
@@ -48,7 +48,7 @@ export class Patching {
     const { objects, leftOut = [], chart } = read;
     this.draft = draft;
     this.source = read;
-    this.redact = redactor(secretsOf([...objects, ...leftOut], chart?.release.passwords ?? []));
+    this.redact = hiding([...objects, ...leftOut], chart?.release.passwords);
     this.#input = input;
     this.#say = say;
     this.#context = {

@@ -9,8 +9,7 @@ import { isInFiles, isShipped, type Plan } from '../model/plan.ts';
 import { emptySource, type PlanSource } from '../plan/plan-source.ts';
 import { ownSource, sourceFieldIds } from '../plan/source-fields.ts';
 import { hideChartSecrets, undeployedSecrets } from '../redact/chart-secrets.ts';
-import { redactor } from '../redact/redact.ts';
-import { secretsOf } from '../redact/secrets.ts';
+import { hiding } from '../redact/filter.ts';
 import { releaseHint } from '../source/gitops/as-manifests.ts';
 import { releaseRemarks } from '../source/helm/render-plan-chart.ts';
 import { requireConfigMaps } from '../source/login/secret-references.ts';
@@ -238,8 +237,8 @@ function shownValues(
 ): LintInput['shown'] {
   const { set = [], setString = [] } = plan.setup;
   if ([set, setString, plan.faults.toSet ?? []].flat().length === 0) return {};
-  const secrets = secretsOf(objects, undeployedSecrets(plan, objects, leftOut));
-  const { setup, faults } = hideChartSecrets(plan, redactor(secrets));
+  const redact = hiding(objects, undeployedSecrets(plan, objects, leftOut));
+  const { setup, faults } = hideChartSecrets(plan, redact);
   return { set: setup.set ?? [], setString: setup.setString ?? [], toSet: faults.toSet ?? [] };
 }
 

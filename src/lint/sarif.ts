@@ -5,6 +5,7 @@ import { exampleFix } from '../checker/fixes/tailor.ts';
 import { describeError, UsageError } from '../model/errors.ts';
 import { manualLink } from '../model/text/manual-link.ts';
 import type { Place } from '../model/verdict/fix.ts';
+import { shownIn } from '../platform/outlet.ts';
 import { toolVersion } from '../platform/tool-version.ts';
 import { fixLines } from '../report/text/fix-text.ts';
 import { lintRules } from './catalogue.ts';
@@ -73,7 +74,7 @@ function relativeUri(segments: readonly string[]): string {
 export async function writeSarif(path: string, result: LintResult, root = process.cwd()) {
   try {
     await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, `${JSON.stringify(sarifOf(result, root), null, 2)}\n`);
+    await writeFile(path, `${JSON.stringify(sarifOf(shownIn(result), root), null, 2)}\n`);
   } catch (cause) {
     throw new UsageError(`cannot write the SARIF file ${path}: ${describeError(cause)}`, { cause });
   }

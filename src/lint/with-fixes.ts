@@ -1,8 +1,7 @@
 import { kustomizeOriginOf, objectName } from '../kube/manifest-source.ts';
 import type { Files } from '../patch/draft-fixes.ts';
 import { type FixTask, renderedFix } from '../patch/written-fix.ts';
-import { redactor } from '../redact/redact.ts';
-import { secretsOf } from '../redact/secrets.ts';
+import { hiding } from '../redact/filter.ts';
 import type { Source } from '../source/source.ts';
 import { type LintContext, lintObjects } from './findings.ts';
 import type { LintFinding, LintResult } from './result.ts';
@@ -25,7 +24,7 @@ export async function lintWithFixes(
   });
   const all = [...objects, ...leftOut, ...(context.previous ?? [])];
   if (tasks.size === 0) return withoutSecrets(result, all);
-  const redact = redactor(secretsOf([...objects, ...leftOut], chart?.release.passwords ?? []));
+  const redact = hiding([...objects, ...leftOut], chart?.release.passwords);
   const due = result.findings.filter(isShown).flatMap((one) => tasks.get(one) ?? []);
   const written =
     files && due.length > 0

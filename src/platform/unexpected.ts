@@ -1,6 +1,7 @@
-import { describeError, InfrastructureError } from '../model/errors.ts';
-import { printable } from '../model/text/printable.ts';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { InfrastructureError } from '../model/errors.ts';
 import { exitProcess } from './exit.ts';
+import { printError, printForeign, verbatim } from './outlet.ts';
 
 /** All deadlines for healing are shorter, so after this it will not happen any more. */
 const healingTimeoutMs = 180_000;
@@ -10,14 +11,15 @@ const healingTimeoutMs = 180_000;
  * once and leave a hold or a cluster behind. `end` aborts what is going on, which then heals.
  */
 export function healWhenUnexpected(end: (error: InfrastructureError) => void): void {
-  process.on('uncaughtException', (error) => {
+  const heal = (error: unknown) => {
     process.exitCode = 3;
-    process.stderr.write(
-      `redis-k8s-chaos: unexpected: ${printable(describeError(error))}\n${frames(error)}`,
-    );
+    printError(error, 'unexpected: ');
+    printForeign(frames(error));
     end(new InfrastructureError('the tool itself failed', { cause: error }));
     setTimeout(() => exitProcess(3), healingTimeoutMs).unref();
-  });
+  };
+  // The error may come from outside the command's scope, which knows the secrets.
+  process.on('uncaughtException', AsyncLocalStorage.bind(heal));
 }
 
 /**
@@ -28,7 +30,7 @@ export function healWhenUnexpected(end: (error: InfrastructureError) => void): v
  */
 export function outliveOutput(): () => Error | null {
   let lost: Error | null = null;
-  for (const stream of [process.stdout, process.stderr]) {
+  for (const stream of [verbatim.stdout, verbatim.stderr]) {
     stream.on('error', (error: NodeJS.ErrnoException) => {
       if (error.code !== 'EPIPE') lost ??= error;
     });
@@ -37,7 +39,9 @@ export function outliveOutput(): () => Error | null {
 }
 
 /** Only the stack frames, for a bug report, because the message may contain text of others. */
-function frames(error: Error): string {
-  const lines = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
+function frames(error: unknown): string {
+  const lines = ((error instanceof Error && error.stack) || '')
+    .split('\n')
+    .filter((line) => /^\s+at /.test(line));
   return lines.map((line) => `${line}\n`).join('');
 }

@@ -73,25 +73,6 @@ export function redactEvent<E extends EventBody>(event: E, redact: Redact): E {
   return visit(event, '', false) as E;
 }
 
-/**
- * Hides secrets in the messages of an error and of its causes, in place. The error keeps its class.
- */
-export function redactError(error: unknown, redact: Redact): void {
-  const seen = new Set<Error>();
-  const visit = (one: unknown) => {
-    if (!(one instanceof Error) || seen.has(one)) return;
-    seen.add(one);
-    const { message, stack } = one;
-    if (redact(message) !== message) {
-      one.message = redact(message);
-      if (stack !== undefined) one.stack = redact(stack);
-    }
-    visit(one.cause);
-    if (one instanceof AggregateError) for (const inner of one.errors) visit(inner);
-  };
-  visit(error);
-}
-
 /** The longest first, because one value may be part of another. */
 function alternatives(patterns: readonly string[]): RegExp | null {
   const ordered = [...new Set(patterns)].toSorted((a, b) => b.length - a.length);

@@ -14,6 +14,7 @@ import { checkedObjects, dropUnknownFields } from '../kube/validate.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan, SetupPlan } from '../model/plan.ts';
 import type { Remark } from '../model/remark.ts';
+import { learnSecrets } from '../platform/outlet.ts';
 import { withoutDefinitions } from './helm/definitions.ts';
 import { renderPlanChart } from './helm/render-plan-chart.ts';
 import { passwordOf } from './login/password.ts';
@@ -78,6 +79,7 @@ export async function objectsOf(
   search: Partial<ProgramSearch>,
 ): Promise<Source> {
   const { setup } = plan;
+  learnSecrets(where.existing ?? []);
   if (where.existing !== undefined) return { objects: where.existing, remarks: [] };
   if (setup.chart !== null || setup.manifests !== null) return usersObjects(plan, where, search);
   const objects = await shippedManifests(setup.topology ?? 'cluster', {
@@ -199,6 +201,7 @@ export async function manifestsOf(
     : readManifests(paths, search, parsing));
   dropUnknownFields(read, dropFields);
   const all = (isPartial ? read : checkedObjects(read)).map(asArgoHook);
+  learnSecrets(all);
   const laterHooks = all.filter(isLaterHook);
   return {
     laterHooks,

@@ -1,7 +1,7 @@
 import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeError } from '../model/errors.ts';
 import type { FaultRecord } from '../model/fault.ts';
+import { shownError } from '../platform/outlet.ts';
 import type { NodeFile } from '../report/html/node-files.ts';
 import type { PageInput } from '../report/html/page.ts';
 
@@ -19,7 +19,7 @@ export async function reportPage(
     const logs = globSync('logs/**/*.log', { cwd: reportDir }).sort();
     return htmlPage({ ...input, logs, files: nodeFilesOf(report.faults, reportDir) });
   } catch (error) {
-    const text = `${report.verdict.toUpperCase()}: the page could not be built (${describeError(error)}); summary.md and report.json are complete`;
+    const text = `${report.verdict.toUpperCase()}: the page could not be built (${shownError(error)}); summary.md and report.json are complete`;
     return `<!doctype html><meta charset="utf-8"><title>${report.verdict}</title><pre>${text.replaceAll('<', '&lt;')}</pre>\n`;
   }
 }

@@ -4,6 +4,7 @@ import { UsageError, WriteError } from '../model/errors.ts';
 import { isMap } from '../model/json-value.ts';
 import type { SuiteReport } from '../model/suite.ts';
 import type { StoredPart, SuiteHead } from '../model/suite-part.ts';
+import { shownIn } from '../platform/outlet.ts';
 import { type CommentedRun, commentFile, overviewComment } from '../report/comment.ts';
 import { suitePage } from '../report/html/suite-page.ts';
 import type { PartResult } from '../report/merge/merge-parts.ts';
@@ -68,7 +69,8 @@ function runsIn({ path }: ReportFolder, { rows }: SuiteReport): readonly Comment
     }));
 }
 
-export function writeSuite(folder: ReportFolder, report: SuiteReport): void {
+export function writeSuite(folder: ReportFolder, given: SuiteReport): void {
+  const report = shownIn(given);
   folder.write('suite.json', `${JSON.stringify(report, null, 2)}\n`);
   const summary = suiteMarkdown(report);
   folder.write('summary.md', summary);

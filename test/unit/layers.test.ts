@@ -483,3 +483,107 @@ test("only a command's entry allows the programs of a repository", () => {
     'plan/resolve.ts',
   ]);
 });
+
+/** Programs that run in pods, and the embedded node with the scripts of its containers. */
+const onHost = /^(?!pod[./]|generator\/|provider\/embedded\/agent\/)/;
+
+/** As `readersOf`, but with the texts, because code between two of them would be lost. */
+function filesWith(folders: RegExp, pattern: RegExp): string[] {
+  const code = (file: string) =>
+    readFileSync(join(root, file), 'utf8').replaceAll(/^\s*(\/?\*|\/\/).*$/gm, '');
+  return sources()
+    .filter((file) => folders.test(file) && pattern.test(code(file)))
+    .sort();
+}
+
+const reachesTerminal =
+  /\bprocess\.(std(out|err)\b(?!\.(isTTY|columns)\b)|emitWarning)|\bstd(out|err)\b[^=;\n]*\} = process\b|\bconsole\.\w|'node:(process|console)'|\bwrite\w*\([12],|\bstdio: ('inherit'|\[[^,\]]*,[^\]]*'inherit')/;
+
+test.each([
+  ["process.stderr.write('a')", true],
+  ['const { stdout } = process;', true],
+  ['open({ stream: process.stdout })', true],
+  ['console.error(error)', true],
+  ['writeSync(2, text)', true],
+  ["stdio: ['ignore', 'pipe', 'inherit']", true],
+  ["stdio: ['inherit', 'pipe', 'pipe']", false],
+  ['process.stdout.isTTY', false],
+])('%s reaches the terminal: %s', (code, reaches) => {
+  expect(reachesTerminal.test(code)).toBe(reaches);
+});
+
+test('only the outlet reaches the terminal', () => {
+  expect(filesWith(onHost, reachesTerminal)).toEqual([
+    // It hands the terminal to this same tool on another Node.
+    'cli/launcher/launcher.ts',
+    'platform/repository-program.ts',
+    'source/render/command.ts',
+  ]);
+});
+
+test("few files use the outlet's door for unfiltered text", () => {
+  const staticText = ['cli.ts'];
+  const filteredBeforeLayout = [
+    'cli/clean-command.ts',
+    'cli/plan-command.ts',
+    'cli/print-summary.ts',
+    'cli/run-command.ts',
+  ];
+  const noText = ['platform/exit.ts', 'platform/unexpected.ts'];
+  expect(filesWith(/./, /import \{[^}]*\bverbatim\b|\* as \w+ from '.*outlet/)).toEqual(
+    [...staticText, ...filteredBeforeLayout, ...noText].sort(),
+  );
+});
+
+test("one file writes each of the Action's log, summary, outputs and state", () => {
+  expect(filesWith(/./, /import (?!\* as core ).* from '@actions\/core'/)).toEqual([]);
+  const writes = /\bcore\.(?!get|setSecret|summary|setOutput|saveState)[a-z]/;
+  expect(filesWith(/^action\//, writes)).toEqual(['action/step-log.ts']);
+  expect(filesWith(/./, /\bcore\.summary/)).toEqual(['action/summary.ts']);
+  // These two hold only verdicts, numbers, ids and paths.
+  expect(filesWith(/./, /\bcore\.setOutput/)).toEqual(['action/outputs.ts']);
+  expect(filesWith(/./, /\bcore\.saveState/)).toEqual(['action/state.ts']);
+});
+
+test('whoever fills a report folder, a summary or a comment filters what goes there', () => {
+  const publishes =
+    /(?<!function )\b((folder|target)\??\.write|openNdjson|writeOverview|addToSummary|comment(Note|Part|Verdict))\(/;
+  const filtering = filesWith(onHost, /\b(shownIn|hideInError|redact|redactByPattern)\b/);
+  const fromFilteredResults = [
+    'action/baseline.ts',
+    'action/run-step.ts',
+    'action/summary.ts',
+    'action/trend-step.ts',
+    'cli/merge-command.ts',
+    'fix/page.ts',
+    'stored/matrix-folders.ts',
+    'stored/trend-folders.ts',
+  ];
+  const historyOfRequests = ['run/load/generators/pod-load.ts', 'run/load/recorded-load.ts'];
+  expect(filesWith(onHost, publishes).filter((file) => !filtering.includes(file))).toEqual(
+    [...fromFilteredResults, ...historyOfRequests].sort(),
+  );
+});
+
+test('no other code writes a file', () => {
+  const writes = /\b(writeFile|appendFile|createWriteStream|copyFile|cp|writeSync)(Sync)?\(/;
+  const output = [
+    'action/comment.ts',
+    'action/history.ts',
+    'change/change-page.ts',
+    'lint/sarif.ts',
+    'platform/ndjson/torn-line.ts',
+    'platform/ndjson/writer.ts',
+    'stored/folder-claim.ts',
+    'stored/overview.ts',
+    'stored/part-folders.ts',
+    'stored/report-folder.ts',
+  ];
+  const usersFiles = ['fix/user-files.ts', 'init/new-files.ts'];
+  // These write private copies, caches and state, which nobody is shown.
+  const isPrivate =
+    /^(change\/base\/|kube\/helm\/|patch\/draft|platform\/(private-folder|program-download)|provider\/|run\/(client-package|undo)\/|source\/render\/|stored\/failed-run)/;
+  expect(filesWith(onHost, writes).filter((file) => !isPrivate.test(file))).toEqual(
+    [...output, ...usersFiles].sort(),
+  );
+});

@@ -16,9 +16,8 @@ import type { YamlPath } from '../../model/yaml/document.ts';
 import { alignment } from '../../patch/alignment.ts';
 import { showsSecret } from '../../patch/diff.ts';
 import { differences } from '../../patch/side-effects.ts';
-import { redactor } from '../../redact/redact.ts';
+import { hiding } from '../../redact/filter.ts';
 import { secretNodes } from '../../redact/secret-lines.ts';
-import { secretsOf } from '../../redact/secrets.ts';
 import { leavesOf } from '../../source/gitops/values.ts';
 import { allObjects } from '../../source/select/left-out.ts';
 import { isCommonDirective } from '../../source/server/directive-names.ts';
@@ -204,7 +203,7 @@ function displayValue(value: unknown, row: Row): string {
 /** A value is secret by the rules that keep a line out of a patch. */
 function secretTest(sides: readonly Source[]): (row: Row) => boolean {
   const passwords = sides.flatMap(({ chart }) => chart?.release.passwords ?? []);
-  const redact = redactor(secretsOf(sides.flatMap(allObjects), passwords));
+  const redact = hiding(sides.flatMap(allObjects), passwords);
   const linesIn = (value: unknown): readonly string[] =>
     leavesOf(value ?? []).flatMap(([, leaf]) => String(leaf).split('\n').filter(Boolean));
   const others = sides.flatMap(({ objects }) => objects).filter(({ kind }) => kind !== 'Secret');

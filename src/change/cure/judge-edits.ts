@@ -7,6 +7,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { PlanSource } from '../../plan/plan-source.ts';
 import { emptySource } from '../../plan/plan-source.ts';
 import { isOutside } from '../../platform/files.ts';
+import { shownIn } from '../../platform/outlet.ts';
 import { overviewFile } from '../../report/html/overview-page.ts';
 import { planFrom, readPlan } from '../../source/plan-from.ts';
 import { openKeepingFailedRun } from '../../stored/failed-run.ts';
@@ -125,7 +126,7 @@ export function judgeEdits(given: EditsRequest, options: RunsOptions): Promise<C
       warnings,
       ...(folder && { page: join(plan.reportDir, overviewFile) }),
     };
-    for (const [name, text] of cureFiles(result)) folder?.write(name, text);
+    for (const [name, text] of cureFiles(shownIn(result))) folder?.write(name, text);
     if (folder) writeOverview(plan.reportDir, cureOverview(result));
     return result;
   });

@@ -4,8 +4,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
-import { describeError } from '../../model/errors.ts';
 import { exitCodes } from '../../model/verdict/verdict.ts';
+import { printError } from '../../platform/outlet.ts';
 import { type NodePin, nodePin, pinnedNode } from './pinned-node.ts';
 
 const launcherVariable = 'REDIS_K8S_CHAOS_LAUNCHER_PID';
@@ -41,9 +41,7 @@ export async function launch(
       process.exitCode = exitCodes.interrupted;
       return;
     }
-    process.stderr.write(
-      `redis-k8s-chaos: cannot use Node ${pin.version}: ${describeError(error)}\n`,
-    );
+    printError(error, `cannot use Node ${pin.version}: `);
     refuse();
   }
 }

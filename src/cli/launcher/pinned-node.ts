@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, open, readFile, rename, rm } from 'node:fs/promises';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
+import { print } from '../../platform/outlet.ts';
 import { cacheDir } from '../../platform/state-dir.ts';
 
 export interface NodePin {
@@ -38,8 +39,9 @@ export async function pinnedNode(pin: NodePin, signal: AbortSignal): Promise<str
   const program = join(cache, `${name}-${pin.version}`, 'node');
   if (existsSync(program) && (await isIntact(program, signal))) return program;
 
-  process.stderr.write(
+  print(
     `redis-k8s-chaos: this is Node ${process.versions.node}; fetching Node ${pin.version} once with npm into ${dirname(program)}\n`,
+    'stderr',
   );
   await mkdir(dirname(program), { recursive: true });
   const work = await mkdtemp(`${program}.part-`);

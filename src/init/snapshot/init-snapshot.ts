@@ -7,6 +7,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { shellWord } from '../../model/text/shell-word.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
 import { inputLabel } from '../../platform/input-text.ts';
+import { learnSecrets } from '../../platform/outlet.ts';
 import { privateFolder } from '../../platform/private-folder.ts';
 import { assumptionLines } from '../../report/text/assumptions.ts';
 import { manifestsOf } from '../../source/source.ts';
@@ -71,6 +72,7 @@ export async function initLive(
   const login = { auth, authUser, sentinelAuth };
   const live = await exportLive({ context, kubeconfig, namespace, selector, ...login }, signal);
   const { objects, redis } = live;
+  learnSecrets(objects);
   const snapshot = snapshotOf(objects, selector, namespace);
   // No namespace has a dot in its name, so each Redis of a cluster gets its own files.
   const id = `${namespace}.${redis.workloads[0]?.metadata.name}`;

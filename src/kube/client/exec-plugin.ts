@@ -3,9 +3,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
-import { printable } from '../../model/text/printable.ts';
-import { redactByPattern } from '../../model/text/secret-patterns.ts';
 import { lastWords } from '../../model/text/text-ends.ts';
+import { printForeign, shownForeign } from '../../platform/outlet.ts';
 import { outputTail } from '../../platform/output-tail.ts';
 import { KubeCredentialError } from './errors.ts';
 import type { KubeContext } from './kubeconfig.ts';
@@ -70,7 +69,7 @@ async function runPlugin({ user, cluster }: KubeContext, closed: AbortSignal) {
   child.stdout.on('data', stdout.push);
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     stderr.push(Buffer.from(text));
-    process.stderr.write(printable(redactByPattern(text)));
+    printForeign(text);
   });
   const [exitCode] = await once(child, 'close', { signal: deadline }).catch(({ code }) => {
     for (const stream of child.stdio) stream?.destroy(); // the plugin's children may hold them open
@@ -80,7 +79,7 @@ async function runPlugin({ user, cluster }: KubeContext, closed: AbortSignal) {
     throw new Error(hint ? `${why}: ${hint}` : why);
   });
   if (exitCode === 0) return parseCredential(String(stdout.bytes()));
-  const said = lastWords(redactByPattern(String(stderr.bytes())).trim(), 800);
+  const said = lastWords(shownForeign(String(stderr.bytes())).trim(), 800);
   throw new Error(`failed: ${said || '(no message)'}`);
 }
 

@@ -14,8 +14,8 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isSettingRule, type ReportedSettings, sentinelReport } from '../../model/setting-rules.ts';
 import { firstFew } from '../../model/text/quantity.ts';
 import { shellWord } from '../../model/text/shell-word.ts';
-import { type Redact, redactor } from '../../redact/redact.ts';
-import { secretsOf } from '../../redact/secrets.ts';
+import { hiding } from '../../redact/filter.ts';
+import type { Redact } from '../../redact/redact.ts';
 import { serverRules } from '../catalogue.ts';
 import { lintSettings } from '../reported.ts';
 import {
@@ -112,7 +112,7 @@ async function judgeNamespace(
   command: Command,
 ): Promise<Omit<LiveResult, 'context'>> {
   const { name: namespace, objects } = read;
-  const redact = redactor(secretsOf(objects, []));
+  const redact = hiding(objects);
   const { declared, ...linted } = await lintDeclared(read, selector, redact).catch(
     (error: unknown) => {
       const message = `its objects could not be linted: ${redact(describeError(error))}`;

@@ -6,10 +6,11 @@ import type { Report } from '../../model/report.ts';
 import { withOwnPaths, withOwnPathsIn } from '../../patch/draft-paths.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { emptyNdjson, type NdjsonWriter, openNdjson } from '../../platform/ndjson/writer.ts';
+import { orWithheld } from '../../platform/outlet.ts';
 import { undeployedSecrets } from '../../redact/chart-secrets.ts';
+import { hiding } from '../../redact/filter.ts';
 import { probeSecrets, redactProbeQueries } from '../../redact/probe-secrets.ts';
-import { type Redact, redactor } from '../../redact/redact.ts';
-import { secretsOf } from '../../redact/secrets.ts';
+import type { Redact } from '../../redact/redact.ts';
 import { releasesOf, type Setup } from '../../source/setup.ts';
 import { openReportFolder, type ReportFolder } from '../../stored/report-folder.ts';
 import { earlierReports } from '../../stored/stored-reports.ts';
@@ -58,7 +59,8 @@ interface RecordsOptions {
 /** Opens the files of a run in the plan's report folder, which this empties. */
 export function openRecords({ plan, setup, clock, ...options }: RecordsOptions): Records {
   let hide = hidingSecretsOf(plan, setup);
-  const redact: Redact = (text) => hide(withOwnPaths(text));
+  hide(''); // a filter that cannot be built ends the run before it touches anything
+  const redact = orWithheld((text) => hide(withOwnPaths(text)));
   const disk = new AbortController();
   const onWriteFailure = (error: WriteError) => disk.abort(error);
   const earlier = earlierReports(plan.reportDir, options.baseline);
@@ -109,7 +111,7 @@ export function hidingSecretsOf(plan: Plan, setup: Setup): Redact {
     ...undeployedSecrets(plan, all, leftOut),
   ];
   const ofProbes = probeSecrets(plan.probes);
-  const hide = redactor(secretsOf(all, [password, sentinelPassword, ...given, ...ofProbes]));
+  const hide = hiding(all, [password ?? [], sentinelPassword ?? [], given, ofProbes].flat());
   const hideQueries = redactProbeQueries(plan.probes);
   return (text) => hideQueries(hide(text));
 }

@@ -1,4 +1,5 @@
 /** The process of a job: makes the runs that its command orders, and journals through that command. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { InfrastructureError } from '../../model/errors.ts';
 import { adoptPipedInputs } from '../../platform/input-text.ts';
 import type { UndoLog } from '../../provider/provider.ts';
@@ -51,13 +52,15 @@ export function serveJob(lint: RunLint, stop: AbortSignal): Promise<void> {
   stop.addEventListener('abort', () => void send({ kind: 'stopping' }));
   process.once('disconnect', ended.resolve);
   if (!process.connected) ended.resolve();
-  process.on('message', (message: ToJob) => {
+  const receive = (message: ToJob) => {
     if (message.kind === 'open') job = openLocalJob({ ...message.options, undo: journal }, lint);
     else if (message.kind === 'run') void run(message).catch(threw).then(send);
     else if (message.kind === 'abort') abort.abort(receivedError(message.reason));
     else if (message.kind === 'journalled') journal.receive(message);
     else void close().catch(threw).then(send).finally(ended.resolve);
-  });
+  };
+  // Messages arrive outside the scope in which the outlet learns secrets.
+  process.on('message', AsyncLocalStorage.bind(receive));
   return ended.promise;
 }
 

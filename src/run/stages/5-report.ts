@@ -1,9 +1,9 @@
 import { describeError, UsageError } from '../../model/errors.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { type Patch, patchFor } from '../../patch/patch.ts';
+import { hideInError } from '../../platform/outlet.ts';
 import type { ProviderEnvironment } from '../../provider/provider.ts';
 import { hideChartSecrets } from '../../redact/chart-secrets.ts';
-import { redactError } from '../../redact/redact.ts';
 import { compareWithPrevious } from '../../report/compare/previous-run.ts';
 import type { Records } from '../evidence/records.ts';
 import { reportedSettings } from '../profile/lint-settings.ts';
@@ -30,7 +30,7 @@ export async function reportRun(
 ): Promise<RunResult> {
   const { recorder, progress, folder, eventsFile, earlier, startedAt, wallMs } = records;
   const failure = signal.aborted ? signal.reason : ended;
-  redactError(failure, records.redact);
+  hideInError(failure, records.redact);
   if (failure instanceof UsageError) {
     for (const message of leftovers) progress.say(message); // no report will say it
     folder.useReserve();

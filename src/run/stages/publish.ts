@@ -10,6 +10,7 @@ import { migrationFile } from '../../patch/migration/text.ts';
 import type { Patch } from '../../patch/patch.ts';
 import { formatPlan } from '../../plan/format.ts';
 import type { NdjsonWriter } from '../../platform/ndjson/writer.ts';
+import { shown, shownIn } from '../../platform/outlet.ts';
 import { toolVersion } from '../../platform/tool-version.ts';
 import type { ProviderEnvironment } from '../../provider/provider.ts';
 import { briefFile, briefMarkdown, hasBrief } from '../../report/brief.ts';
@@ -116,7 +117,8 @@ const summarySlices = 60;
  * Writes every file, even if another one fails.
  * @returns why files are missing, one line each
  */
-async function writeAll(input: PublishInput, report: Report): Promise<readonly string[]> {
+async function writeAll(input: PublishInput, given: Report): Promise<readonly string[]> {
+  const report = shownIn(given);
   const { folder, patch } = input;
   const plan = withOwnPathsIn(input.plan);
   const evidence = input.judgement.evidence();
@@ -186,7 +188,7 @@ function environmentOf(input: PublishInput, { faults }: Evaluation): Environment
       ...untestedFamilies(plan, bothSides(plan, setup).flat()),
       ...tooFewFaultsRemarks(topology, plan.faults.failovers),
       ...(environment?.fidelity ?? []),
-    ],
+    ].map(shown),
     ...(standIns?.length && { standIns }),
     ...(claimStandIns?.length && { claimStandIns }),
     ...(environment?.replacedImages && { replacedImages: environment.replacedImages }),

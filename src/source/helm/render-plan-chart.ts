@@ -4,6 +4,7 @@ import type { Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import { isReleaseFile } from '../../model/release-file.ts';
 import { pathKind } from '../../platform/files.ts';
+import { learnSecrets } from '../../platform/outlet.ts';
 import { renderRelease } from '../gitops/render-release.ts';
 import { type Chart, type RenderedChart, renderChart } from '../render/chart.ts';
 import type { ProgramSearch } from '../render/kustomize-program.ts';
@@ -24,7 +25,7 @@ export async function renderPlanChart(
   search: Partial<ProgramSearch>,
 ): Promise<RenderedChart> {
   if (!isReleaseFile(chart.path) || (await pathKind(chart.path)) === 'folder') {
-    return renderChart(chart, search);
+    return withSecretsLearned(await renderChart(chart, search));
   }
   const keep = (objects: readonly KubeObject[]) => {
     const choice = { selector: setup.selector, include: setup.include ?? [] };
@@ -42,7 +43,12 @@ export async function renderPlanChart(
     keep: chart.onlyRedis ? keep : undefined,
     mayMakePassword: chart.onlyRedis === true && !isUsersCluster(provider.name),
   };
-  return renderRelease(chart, options, search);
+  return withSecretsLearned(await renderRelease(chart, options, search));
+}
+
+function withSecretsLearned(chart: RenderedChart): RenderedChart {
+  learnSecrets([...chart.objects, ...chart.laterHooks], chart.release.passwords);
+  return chart;
 }
 
 interface WithCharts {

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import type { EventBody } from '../../../src/model/event.ts';
 import { encodingsOf } from '../../../src/model/text/secret-encodings.ts';
 import { redactByPattern } from '../../../src/model/text/secret-patterns.ts';
-import { redactError, redactEvent, redactor } from '../../../src/redact/redact.ts';
+import { hideInError } from '../../../src/platform/outlet.ts';
+import { redactEvent, redactor } from '../../../src/redact/redact.ts';
 import { hideSecretForms } from '../../../src/redact/secret-lines.ts';
 import { secretsOf } from '../../../src/redact/secrets.ts';
 
@@ -265,7 +266,7 @@ test('redacts an error and its causes, and keeps its class', () => {
   const error = new TypeError('a hunter2', {
     cause: new AggregateError([new Error('b hunter2')], 'c'),
   });
-  redactError(error, redactOf('hunter2'));
+  hideInError(error, redactOf('hunter2'));
   expect(error.message).toBe('a ******');
   expect(error.stack).not.toContain('hunter2');
   expect((error.cause as AggregateError).errors[0].message).toBe('b ******');
