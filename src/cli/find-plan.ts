@@ -51,9 +51,9 @@ function rootAround(folder: string): string {
 }
 
 async function onlyPlan(root: string, flags: PlanValues, signal: AbortSignal) {
-  const { env, stdin, stdout, stderr } = process;
+  const { env, stdin } = process;
   // `lint | less` must lint what `lint` does.
-  const isTerminal = stdin.isTTY && (stdout.isTTY || stderr.isTTY);
+  const isTerminal = stdin.isTTY && (process.stdout.isTTY || process.stderr.isTTY);
   if (!isTerminal || env.GITHUB_ACTIONS === 'true' || env.REDIS_K8S_CHAOS_NPM_START) return null;
   const { manifests, chart, topology, existing, assertOnly, provider } = flags;
   if (manifests || chart || topology || existing || assertOnly || provider === 'kubeconfig')

@@ -134,3 +134,17 @@ export function printForeign(text: string): void {
 export function printError(error: unknown, context = ''): void {
   verbatim.stderr.write(printable(`redis-k8s-chaos: ${context}${shownError(error)}\n`));
 }
+
+/**
+ * Waits until the reader of standard output has taken all of it. Writes to a pipe are asynchronous, so
+ * an exit would cut off what exceeds the pipe's 64 KiB. `signal` ends the wait.
+ */
+export async function flushOutput(signal: AbortSignal): Promise<void> {
+  if (verbatim.stdout.writableLength === 0) return;
+  await new Promise<unknown>((resolve) => {
+    verbatim.stdout.write('', resolve);
+    signal.addEventListener('abort', resolve);
+    // Long enough for a person with a pager; after an interrupt nobody wants to wait.
+    setTimeout(resolve, signal.aborted ? 2000 : 600_000);
+  });
+}

@@ -514,8 +514,6 @@ test.each([
 
 test('only the outlet reaches the terminal', () => {
   expect(filesWith(onHost, reachesTerminal)).toEqual([
-    // It hands the terminal to this same tool on another Node.
-    'cli/launcher/launcher.ts',
     'platform/repository-program.ts',
     'source/render/command.ts',
   ]);
@@ -529,7 +527,7 @@ test("few files use the outlet's door for unfiltered text", () => {
     'cli/print-summary.ts',
     'cli/run-command.ts',
   ];
-  const noText = ['platform/exit.ts', 'platform/unexpected.ts'];
+  const noText = ['platform/unexpected.ts'];
   expect(filesWith(/./, /import \{[^}]*\bverbatim\b|\* as \w+ from '.*outlet/)).toEqual(
     [...staticText, ...filteredBeforeLayout, ...noText].sort(),
   );

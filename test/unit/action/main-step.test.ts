@@ -3,6 +3,8 @@ import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { mainStep } from '../../../src/action/main-step.ts';
 import { InterruptedError } from '../../../src/model/errors.ts';
+import { withOutlet } from '../../../src/platform/outlet.ts';
+import { filterOf } from '../../../src/redact/filter.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { redis } from './pull-request.ts';
 import { type FakeRunner, openRunner } from './runner.ts';
@@ -27,6 +29,19 @@ test('a wrong input is an annotation, and nothing is saved for post', async () =
   });
   expect(runner.values('GITHUB_STATE')).toEqual({});
   expect(existsSync(join(runner.dir, 'temp', 'redis-k8s-chaos'))).toBe(false);
+});
+
+test("neither the log nor the summary quotes a Secret's value from an error", async () => {
+  const manifests = join(runner.dir, 'secret.yaml');
+  const secret =
+    'apiVersion: v1\nkind: Secret\nmetadata: {name: a}\nstringData: {k: tq7mw2p-zk41x}';
+  writeFileSync(manifests, secret);
+  runner.with({ lint: 'true', manifests, selector: 'app=tq7mw2p-zk41x' });
+  expect(await withOutlet(filterOf, () => mainStep(never))).toBe('failure');
+  for (const text of [runner.log(), runner.summary()]) {
+    expect(text).toContain('app=******');
+    expect(text).not.toContain('tq7mw2p');
+  }
 });
 
 test('after a wrong input the report folder is still the one that was asked for', async () => {

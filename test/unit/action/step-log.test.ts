@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { logAnnotation, logLines, logText, openStepLog } from '../../../src/action/step-log.ts';
-import { printLines } from '../../../src/cli/print-summary.ts';
+import { printResult } from '../../../src/cli/print-summary.ts';
 import { labelled } from '../../../src/report/text/terminal-lines.ts';
 import { openRunner } from './runner.ts';
 
@@ -95,6 +95,6 @@ test.each([
 ])('with GITHUB_ACTIONS=%j, the command ends that line with %j', (value, end) => {
   using runner = openRunner();
   vi.stubEnv('GITHUB_ACTIONS', value);
-  printLines(longMessage);
+  printResult(longMessage, false, (lines) => lines);
   expect(runner.log()).toContain(`word ${end}\n`);
 });

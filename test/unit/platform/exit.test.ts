@@ -29,7 +29,8 @@ test('ends at once with its code, whatever is still going on', () => {
 test('output larger than a pipe buffer arrives in full', () => {
   const exit = join(import.meta.dirname, '..', '..', '..', 'src', 'platform', 'exit.ts');
   const program = `
-    import { exitProcess, flushOutput } from ${JSON.stringify(exit)};
+    import { exitProcess } from ${JSON.stringify(exit)};
+    import { flushOutput } from ${JSON.stringify(join(exit, '..', 'outlet.ts'))};
     process.stdout.write('x'.repeat(2 ** 24));
     await flushOutput(new AbortController().signal);
     exitProcess(0);

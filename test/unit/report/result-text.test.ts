@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { failoverStatistics } from '../../../src/checker/availability/failover-statistics.ts';
-import { printSummary } from '../../../src/cli/print-summary.ts';
+import { printResult, runLines } from '../../../src/cli/print-summary.ts';
 import { runComment } from '../../../src/report/comment.ts';
 import { interruptedLines, resultLines, resultText } from '../../../src/report/result-text.ts';
 import { laidOut, plainText } from '../../../src/report/text/terminal-lines.ts';
@@ -87,10 +87,10 @@ test('text of a pod stays text where a line is wrapped', () => {
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
   const observed = `\u001b]0;title ##[error] ${'::error::x '.repeat(30)}`;
-  printSummary(
-    false,
+  printResult(
     reportOf({ verdict: 'fail', checks: [findingOf({ verdict: 'fail', observed })] }),
-    'r',
+    false,
+    (report) => runLines(false, report, 'r'),
   );
   const text = write.mock.calls.join('');
   expect(text).toContain('\\u001b]0;title ##\\[error]');
