@@ -12,7 +12,9 @@ function lazily(objects: readonly KubeObject[], passwords: readonly string[]): R
     try {
       if (redact === undefined) {
         redact = null; // a build that fails is not repeated for each text
-        redact = redactor(secretsOf(objects, passwords));
+        const built = redactor(secretsOf(objects, passwords));
+        built(''); // V8 compiles an expression on its first use
+        redact = built;
       }
       if (redact) return redact(text);
     } catch {}
