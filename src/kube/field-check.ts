@@ -133,12 +133,8 @@ function isQuantity(value: unknown): boolean {
 
 function wrongType(object: KubeObject, path: YamlPath, value: unknown, expected: string): Error {
   const scalarAsText = expected === 'text' && ['number', 'boolean'].includes(typeof value);
-  const got = scalarAsText ? `a ${typeof value}; put it in quotes` : describeShort(value);
+  const got = scalarAsText ? `a ${typeof value}; put it in quotes` : describeValue(value);
   return objectError(object, path, `${formatPath(path)}: expected ${expected}, got ${got}`);
-}
-
-function describeShort(value: unknown): string {
-  return typeof value === 'string' && value.length > 40 ? 'text' : describeValue(value);
 }
 
 /** `spec.template.spec.containers[0].image` */

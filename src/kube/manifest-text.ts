@@ -136,9 +136,7 @@ function objectsOf(
       position: document.positionOf([...prefix, ...path]),
     });
   if (!isMap(value)) {
-    // A stray line of a program's output may be a password.
-    const got = typeof value === 'string' ? 'a text' : describeValue(value);
-    throw fail([], `expected a Kubernetes object (a map), got ${got}`);
+    throw fail([], `expected a Kubernetes object (a map), got ${describeValue(value)}`);
   }
   if (prefix.length === 0 && value.kind === undefined && value.metadata === undefined) {
     throw new UsageError(

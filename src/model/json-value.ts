@@ -40,15 +40,13 @@ export function changeAt(
   return isMap(inner) ? { ...value, [key]: changeAt(inner, rest, change) } : value;
 }
 
-/** Describes a value's type for an error message: `a list`, `text "six"`, `nothing`. */
+/** A value's type for an error message. The value itself may be a secret. */
 export function describeValue(value: unknown): string {
   if (value === null || value === undefined) return 'nothing';
   if (Array.isArray(value)) return 'a list';
   if (isMap(value)) return 'a map';
-  if (typeof value === 'string') {
-    return `the text ${JSON.stringify(value.length > 80 ? `${value.slice(0, 80)}…` : value)}`;
-  }
-  return `the ${typeof value} ${String(value)}`;
+  if (typeof value === 'string') return value === '' ? 'an empty text' : 'a text';
+  return typeof value === 'number' && !Number.isInteger(value) ? 'a fraction' : `a ${typeof value}`;
 }
 
 /**

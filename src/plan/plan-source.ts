@@ -1,4 +1,5 @@
 import { type Position, UsageError } from '../model/errors.ts';
+import { describeGiven } from './codec/codec.ts';
 import { planField } from './fields.ts';
 import type { PlanFieldId, PlanValues } from './plan-values.ts';
 
@@ -65,6 +66,7 @@ export function originError(origin: Origin | undefined, message: string): UsageE
 /** "expected …, got …" with a hint. What was given is left out when it may be a password. */
 export function valueError(origin: Origin, id: PlanFieldId, value: unknown): UsageError {
   const { codec } = planField(id);
-  const got = codec.secret ? 'something else' : JSON.stringify(value);
+  const given = origin.kind === 'option' ? JSON.stringify(value) : describeGiven(value);
+  const got = codec.secret ? 'something else' : given;
   return originError(origin, `expected ${codec.expected}, got ${got}${codec.hint(value)}`);
 }

@@ -2,10 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
-import { redactionMark } from '../model/text/hidden-values.ts';
-import { escapesPattern } from '../model/text/secret-encodings.ts';
 import { redactByPattern } from '../model/text/secret-patterns.ts';
 import { type ProcessOptions, runProcess } from './process.ts';
+import { withoutInputs } from './program-error.ts';
 
 interface ProgramOptions extends Omit<ProcessOptions, 'onStderr'> {
   /** Hides the secrets that the caller knows. */
@@ -26,10 +25,6 @@ interface ProgramResult {
 const maxSaidLength = 64_000;
 /** A shorter value is in a message by chance too often. */
 const minValueLength = 8;
-/** The pattern of a longer value could be too large to compile. */
-const maxPatternLength = 1000;
-/** What `set -x` prints. A quoted argument can span lines. */
-const tracedCommand = /^(\++ (?:\w+=|\S+ ))(?:\\.|'[^']*'|.)+/gm;
 /** A workflow command, which GitHub's runner shows as an annotation. */
 const forkWarning =
   "::warning title=redis-k8s-chaos::starting a program of the repository on pull_request_target; if the checkout is a fork's, that fork can reach this job's secrets and token; use pull_request\n";
@@ -52,29 +47,17 @@ export async function runRepositoryProgram(
   const all = stderr === '' && showsStdout ? stdout.toString() : stderr;
   // The rest of a line that was cut could be the rest of a secret.
   const end = all.length > maxSaidLength ? all.slice(-maxSaidLength).replace(/.*/, '') : all;
-  return { exitCode, stdout, said: withoutValues(end, options, redact).trim() };
+  return {
+    exitCode,
+    stdout,
+    said: withoutInputs(end, { values: variablesOf(end, options), redact }).trim(),
+  };
 }
 
-/** Any variable or argument may be a secret, whatever its name. */
-function withoutValues(
-  text: string,
-  { env = process.env }: ProgramOptions,
-  redact: (text: string) => string,
-): string {
+/** Any variable may be a secret, whatever its name, also one that `set -x` shows being assigned. */
+function variablesOf(text: string, { env = process.env }: ProgramOptions): string[] {
   const assigned = [...text.matchAll(/^\++ \w+='?(.*?)'?$/gm)].map(([, value]) => value);
-  const values = [...Object.values(env), ...assigned]
+  return [...Object.values(env), ...assigned]
     .flatMap((value = '') => value.split(/\r?\n/))
-    .filter((value) => value.length >= minValueLength && !(isAbsolute(value) && existsSync(value)))
-    .sort((a, b) => b.length - a.length)
-    .map((value) => (value.length > maxPatternLength ? value : RegExp(escapesPattern(value), 'g')));
-  const hide = (whole: string): string =>
-    values.reduce<string>((rest, value) => rest.replaceAll(value, redactionMark), whole);
-  const linesOf = (hidden: string): string[] =>
-    hidden.replace(tracedCommand, `$1${redactionMark}`).split('\n');
-  // Where a value overlaps a secret, hiding one breaks the match of the other, so the orders differ.
-  const inOtherOrder = new Set(linesOf(hide(redact(text))));
-  return linesOf(redact(hide(text)))
-    .map((line) => (inOtherOrder.has(line) ? line : redactionMark))
-    .join('\n')
-    .replace(/[\w+]{20,}/g, (word) => (/\d/.test(word) ? redactionMark : word));
+    .filter((value) => value.length >= minValueLength && !(isAbsolute(value) && existsSync(value)));
 }

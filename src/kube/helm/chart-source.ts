@@ -6,6 +6,7 @@ import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import { listFolder, pathKind } from '../../platform/files.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
 import { privateFolder } from '../../platform/private-folder.ts';
+import { withoutInputs } from '../../platform/program-error.ts';
 import { chartView, isReportFolder, needsView } from './chart-view.ts';
 import { type Helm, networkTrouble, runHelm } from './helm-program.ts';
 
@@ -220,6 +221,6 @@ async function helmOrThrow(
   }
   // A dependency's URL may contain a login. The cause of a failed index download is on stdout.
   const words = [error, ...(stdout.match(/Unable to get an update.*\n.*/g) ?? [])].join('; ');
-  const message = `chart ${chart}: helm ${args[0]}: ${words.replaceAll(/\/\/[^\s/]*@/g, '//').replaceAll(/\s+/g, ' ')}`;
+  const message = `chart ${chart}: helm ${args[0]}: ${withoutInputs(words, {}).replaceAll(/\s+/g, ' ')}`;
   throw networkTrouble.test(words) ? new InfrastructureError(message) : new UsageError(message);
 }

@@ -6,7 +6,7 @@ import type { JsonMap } from '../../model/json-value.ts';
 import { cautiousPasswordWord, surePasswordWord } from '../../model/text/password-names.ts';
 import { parseYaml } from '../../model/yaml/document.ts';
 import { refusePasted } from '../../model/yaml/tokens.ts';
-import { pathKind, readTextOrNull } from '../../platform/files.ts';
+import { pathKind } from '../../platform/files.ts';
 import { readIfPipe, readYamlOrEmpty, tooLarge } from '../../platform/input-text.ts';
 
 /** A chart's values, as Helm's flags of the same names take them. */
@@ -185,15 +185,16 @@ export function listItems(value: string): readonly string[] | null {
   return [...`${inner},`.matchAll(/((?:\\.|[^,])*),/gs)].map(([, item = '']) => item);
 }
 
-/** The values whose keys say that they are passwords, wherever the chart may put them. */
-export async function passwordsIn(chart: ChartValues): Promise<readonly string[]> {
-  const isPassword = ({ key }: Assignment) => isPasswordKey(key);
-  const single = assignments([...(chart.set ?? []), ...(chart.setString ?? [])])
-    .filter(isPassword)
-    .flatMap(({ value }) => (listItems(value) ?? [value]).map(unescaped));
-  const inFiles = assignments(chart.setFile)
-    .filter(isPassword)
-    .map(({ value }) => readTextOrNull(unescaped(value)));
+/** Every value that is given, with its key. A file that does not parse is one value. */
+export async function givenValues(chart: ChartValues): Promise<readonly Assignment[]> {
+  const single = assignments([...(chart.set ?? []), ...(chart.setString ?? [])]).flatMap(
+    ({ key, value }) =>
+      (listItems(value) ?? [value]).map((one) => ({ key, value: unescaped(one) })),
+  );
+  const inFiles = assignments(chart.setFile).map(async ({ key, value }) => ({
+    key,
+    value: await readYamlOrEmpty(unescaped(value)),
+  }));
   const leaves = (value: unknown, key: string): Assignment[] =>
     typeof value === 'object' && value !== null
       ? Object.entries(value).flatMap(([name, inner]) =>
@@ -201,19 +202,22 @@ export async function passwordsIn(chart: ChartValues): Promise<readonly string[]
         )
       : [{ key, value: String(value ?? '') }];
   const inValues = (chart.values ?? []).map(async (file) => {
+    const text = await readYamlOrEmpty(file);
     try {
-      const documents = parseYaml(await readYamlOrEmpty(file), file, 'kubernetes');
-      const all = documents.flatMap(({ value }) => leaves(value, ''));
-      return all.filter(isPassword).map(({ value }) => value);
+      return parseYaml(text, file, 'kubernetes').flatMap(({ value }) => leaves(value, ''));
     } catch {
-      return []; // Helm reports the syntax error
+      return { key: '', value: text }; // Helm reports the syntax error
     }
   });
-  const declared = leaves(chart.declared ?? {}, '')
-    .filter(isPassword)
-    .map(({ value }) => value);
-  return [...single, ...declared, ...(await Promise.all([...inFiles, ...inValues])).flat()]
-    .map((value) => value?.trim() ?? '')
+  const read = await Promise.all([...inFiles, ...inValues]);
+  return [...single, ...leaves(chart.declared ?? {}, ''), ...read.flat()];
+}
+
+/** The values whose keys say that they are passwords, wherever the chart may put them. */
+export async function passwordsIn(chart: ChartValues): Promise<readonly string[]> {
+  return (await givenValues(chart))
+    .filter(({ key }) => isPasswordKey(key))
+    .map(({ value }) => value.trim())
     .filter((value) => !/^(|true|false|null)$/i.test(value));
 }
 

@@ -11,6 +11,8 @@ export interface HelmResult {
   readonly stdout: string;
   /** Helm's message on one line; null when it succeeded. */
   readonly error: string | null;
+  /** The message with the values that it quotes. It serves decisions, and is never shown. */
+  readonly rawError?: string;
 }
 
 /** @throws InfrastructureError when it does not end in time */

@@ -4,11 +4,12 @@ import { InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { privateFolder } from '../../platform/private-folder.ts';
+import { withoutInputs } from '../../platform/program-error.ts';
 import type { KubeTarget } from '../client/connection.ts';
 import { runLabel } from '../labels.ts';
 import { withoutRepeatedVariables } from '../repeated-variables.ts';
 import { chartPath, type FetchedChart } from './chart-source.ts';
-import { type ChartValues, valueArguments } from './chart-values.ts';
+import { type ChartValues, givenValues, suggestsSecret, valueArguments } from './chart-values.ts';
 import { type Helm, type HelmResult, runHelm, withoutCluster } from './helm-program.ts';
 import { schemaFlags } from './schema-references.ts';
 
@@ -69,8 +70,8 @@ export async function renderOnCluster(
     // Given no values, Helm would reuse the release's, which are those of `runRelease`.
     ...(command === 'upgrade' ? ['--reset-values'] : []),
   ];
-  const { stdout, error } = await runOnChart(helm, command, release, flags);
-  if (error !== null) return { stdout: '', error };
+  const { stdout, ...failure } = await runOnChart(helm, command, release, flags);
+  if (failure.error !== null) return { stdout: '', ...failure };
   try {
     const { manifest = '', hooks } = JSON.parse(stdout) as {
       readonly manifest?: string;
@@ -160,11 +161,11 @@ export interface Release {
   };
 }
 
-/** Runs `helm COMMAND RELEASE CHART` with the values. Its message has no password of theirs. */
+/** Runs `helm COMMAND RELEASE CHART` with the values. Its message repeats none of them. */
 export async function runOnChart(
   helm: Helm,
   command: string,
-  { name, chart, values, passwords }: Release,
+  { name, chart, values }: Release,
   flags: readonly string[],
 ): Promise<HelmResult> {
   await using folder = privateFolder();
@@ -173,7 +174,14 @@ export async function runOnChart(
     ...[command, name, path, ...flags, ...(await schemaFlags(path))],
     ...(await valueArguments(values, folder.path)),
   ]);
-  const longestFirst = passwords.toSorted((a, b) => b.length - a.length);
-  const hide = (text: string, password: string) => text.replaceAll(password, '******');
-  return { stdout, error: error && longestFirst.reduce(hide, error) };
+  if (error === null) return { stdout, error };
+  const defaults = typeof chart.content === 'string' ? [join(chart.content, 'values.yaml')] : [];
+  const all = { ...values, values: [...defaults, ...(values.values ?? [])] };
+  // A chart's own message names its choices, so a plain word or a short value stays.
+  const isPlain = (key: string, line: string) =>
+    !suggestsSecret(key) && /^\W*([A-Z]?[a-z]*|.{0,5})\W*$/.test(line);
+  const lines = (await givenValues(all)).flatMap(({ key, value }) =>
+    value.split('\n').filter((line) => !isPlain(key, line) && !/^(true|false)$/.test(line)),
+  );
+  return { stdout, error: withoutInputs(error, { values: lines }), rawError: error };
 }

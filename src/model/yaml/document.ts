@@ -105,7 +105,9 @@ function* coreTrees(text: string, refuse: Refuse): Generator<Tree> {
   // A document is forced, because errors outside of any document would be lost.
   for (const document of composer.compose(syntaxTree(text, refuse), true)) {
     const problem = document.errors[0] ?? document.warnings[0];
-    if (problem) throw refuse(problem.pos[0], `not valid YAML: ${problem.message}`);
+    // After a colon, the library quotes the token, which may be a password.
+    const reason = problem?.message.replace(/(?<=\w): .*/s, '');
+    if (problem) throw refuse(problem.pos[0], `not valid YAML: ${reason}`);
     const toValue = (): unknown => {
       try {
         return document.toJS();

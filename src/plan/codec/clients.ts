@@ -1,7 +1,7 @@
 import { isMap } from '../../model/json-value.ts';
 import { type ClientPlan, clientText } from '../../model/plan.ts';
 import { didYouMean } from '../../model/text/suggestion.ts';
-import { type Codec, listOf } from './codec.ts';
+import { type Codec, describeGiven, listOf } from './codec.ts';
 
 /** A version goes into paths and to package managers, so it is an exact one and nothing else. */
 const form = /^([a-z][a-z0-9-]*)(:tuned)?(?:@(v?\d[\w.+-]{0,40}))?$/;
@@ -16,7 +16,7 @@ function fromText(text: unknown): ClientPlan | undefined {
 function problemOf(item: unknown): ReturnType<NonNullable<Codec<unknown>['problem']>> {
   const wrong = (path: readonly string[], wanted: string, value: unknown) => ({
     path,
-    message: `expected ${wanted}, got ${JSON.stringify(value) ?? 'nothing'}`,
+    message: `expected ${wanted}, got ${describeGiven(value)}`,
   });
   if (!isMap(item)) return fromText(item) ? null : wrong([], expected, item);
   const unknown = Object.keys(item).find((key) => !keys.includes(key));

@@ -1,4 +1,5 @@
 import { durationPattern, parseDurationMs } from '../../model/duration.ts';
+import { describeValue } from '../../model/json-value.ts';
 import { parseSizeBytes, sizeArgument, sizePattern } from '../../model/size.ts';
 import { didYouMean, sharingWords } from '../../model/text/suggestion.ts';
 import { parseBoolean } from '../boolean.ts';
@@ -29,6 +30,11 @@ export interface Codec<T> {
   } | null;
   /** `; did you mean X?` for an invalid value, or nothing. */
   hint(value: unknown): string;
+}
+
+/** A wrong value of a plan file. A text may hold a secret, but a number is shown beside its range. */
+export function describeGiven(value: unknown): string {
+  return typeof value === 'number' ? String(value) : describeValue(value);
 }
 
 const plain = {

@@ -1,6 +1,6 @@
 import { isMap } from '../../model/json-value.ts';
 import { closestName } from '../../model/text/suggestion.ts';
-import type { Codec, JsonSchema } from './codec.ts';
+import { type Codec, describeGiven, type JsonSchema } from './codec.ts';
 
 /** One key of a map in a list. */
 interface MapField<T> {
@@ -44,7 +44,7 @@ export function mapOf<V extends object>(fields: MapFieldsOf<V>, options: MapsOpt
 
   const problem = (step: unknown): Problem => {
     if (!isMap(step))
-      return { path: [], message: `expected ${expected}, got ${JSON.stringify(step)}` };
+      return { path: [], message: `expected ${expected}, got ${describeGiven(step)}` };
     for (const [key, value] of Object.entries(step)) {
       const codec = table.find(([, field]) => field.key === key)?.[1].codec;
       if (!codec) {
@@ -54,7 +54,7 @@ export function mapOf<V extends object>(fields: MapFieldsOf<V>, options: MapsOpt
         return { path: [key], atKey: true, message };
       }
       if (value === null || codec.fromYaml(value) !== undefined) continue;
-      const got = `got ${JSON.stringify(value)}${codec.hint(value)}`;
+      const got = `got ${describeGiven(value)}${codec.hint(value)}`;
       return { path: [key], message: `expected ${codec.expected}, ${got}` };
     }
     const conflict = options.conflict?.(step) ?? null;
@@ -99,11 +99,11 @@ export function stepList<V extends object>(
   /** The first mistake in the list, with its place; null when there is none. */
   const problem = (value: unknown): Problem => {
     if (!Array.isArray(value) || value.length === 0) {
-      return { path: [], message: `expected ${expected}, got ${JSON.stringify(value)}` };
+      return { path: [], message: `expected ${expected}, got ${describeGiven(value)}` };
     }
     for (const [index, step] of value.entries()) {
       if (!isMap(step)) {
-        const message = `expected a step (${one.expected}), got ${JSON.stringify(step)}`;
+        const message = `expected a step (${one.expected}), got ${describeGiven(step)}`;
         return { path: [index], message };
       }
       const wrong = one.problem?.(step);

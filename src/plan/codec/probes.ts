@@ -6,7 +6,7 @@ import {
 } from '../../model/application/probes/probe.ts';
 import { isMap, type JsonMap } from '../../model/json-value.ts';
 import { didYouMean } from '../../model/text/suggestion.ts';
-import { type Codec, choice, duration, integer, text } from './codec.ts';
+import { type Codec, choice, describeGiven, duration, integer, text } from './codec.ts';
 import { type Parsed, parseProbeText, parseUrl, parseWorkload } from './probe-text.ts';
 import { dnsLabel } from './setup.ts';
 
@@ -156,7 +156,7 @@ function valuesOf(map: JsonMap): Values | Problem {
     const { codec } = keys[key];
     values[key] = codec.fromYaml(value);
     if (values[key] !== undefined) continue;
-    const got = codec.secret ? '' : `, got ${JSON.stringify(value)}${codec.hint(value)}`;
+    const got = codec.secret ? '' : `, got ${describeGiven(value)}${codec.hint(value)}`;
     return { path: [key], message: `expected ${codec.expected}${got}` };
   }
   return values;

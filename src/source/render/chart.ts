@@ -26,7 +26,12 @@ import { findOnPath } from '../../platform/find-on-path.ts';
 import { checkoutsAround } from '../gitops/repository.ts';
 import { rememberChartOrigins } from '../helm/chart-origin.ts';
 import type { ProgramSearch } from './kustomize-program.ts';
-import { outsideReference } from './outside-references.ts';
+import {
+  chartReferences,
+  outsideReference,
+  packageAdvice,
+  refusedLink,
+} from './outside-references.ts';
 
 /** A chart stops at the first API that it misses, so each takes a rendering. */
 const maxApiRounds = 10;
@@ -112,23 +117,26 @@ export async function renderChart(
     ...(chart.onlyRedis && { partial: { flags: clusterFlags } }),
   };
   let result = await runOnChart(helm, 'template', release, flags);
-  if (result.error?.includes('missing in charts/ directory') && release.chart.content === given) {
+  if (
+    result.rawError?.includes('missing in charts/ directory') &&
+    release.chart.content === given
+  ) {
     release = { ...release, chart: await withDependencies(helm, release.chart, source) };
     result = await runOnChart(helm, 'template', release, flags);
   }
   // Helm has the flag only since 3.16, so it is given only where it is needed.
-  if (chart.skipsSchema && result.error?.includes('specifications of the schema')) {
+  if (chart.skipsSchema && result.rawError?.includes('specifications of the schema')) {
     release = { ...release, values: { ...values, skipsSchema: true } };
     result = await runOnChart(helm, 'template', release, flags);
   }
   for (let round = 0; chart.onlyRedis && round < maxApiRounds; round++) {
-    const wanted = wantedApis(result.error ?? '').filter((api) => !flags.includes(api));
+    const wanted = wantedApis(result.rawError ?? '').filter((api) => !flags.includes(api));
     if (wanted.length === 0) break;
     release = assumingApis(release, wanted);
     flags.push(...apiFlags(wanted));
     result = await runOnChart(helm, 'template', release, flags);
   }
-  if (result.error !== null && lacksRemoteSchema(result.error)) {
+  if (lacksRemoteSchema(result.rawError ?? '')) {
     throw new InfrastructureError(
       `chart ${given}: Helm cannot download a part of its values schema: ${result.error}`,
     );
@@ -158,12 +166,13 @@ async function refuseOutsideReferences(given: string): Promise<void> {
   const chart = await realpath(given);
   // The outermost checkout counts, because a submodule's chart may depend on one beside it.
   const root = checkoutsAround(chart).at(-1);
-  const outside = root && (await outsideReference(root, { chart }));
-  if (outside) {
-    throw new UsageError(
-      `chart ${given}: ${outside}; if you trust it, give the archive of helm package`,
-    );
-  }
+  const outside =
+    root === undefined
+      ? await refusedLink([process.cwd()], chartReferences({ path: chart }, new Set()))
+      : await outsideReference(root, { chart });
+  if (outside === null) return;
+  const advice = outside.endsWith(packageAdvice) ? '' : packageAdvice;
+  throw new UsageError(`chart ${given}: ${outside}${advice}`);
 }
 
 function apiFlags(apis: readonly string[]): string[] {

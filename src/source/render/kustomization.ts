@@ -7,14 +7,17 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { listFolder, pathKind } from '../../platform/files.ts';
 import { privateFolder } from '../../platform/private-folder.ts';
 import { type ProcessResult, runProcess } from '../../platform/process.ts';
+import { withoutInputs } from '../../platform/program-error.ts';
 import { Repository } from '../gitops/repository.ts';
+import { leavesOf } from '../gitops/values.ts';
 import { copyKustomization } from './kustomize-copy.ts';
 import { kustomizeGuards } from './kustomize-guards.ts';
 import { requireWithinLimits } from './kustomize-limits.ts';
 import { rememberOrigins } from './kustomize-origin.ts';
 import { findKustomize, type ProgramSearch } from './kustomize-program.ts';
-import { chartUsers, referencesOf } from './kustomize-tree.ts';
+import { chartUsers, documentsIn, referencesOf } from './kustomize-tree.ts';
 import { namedPosition, wordsOf } from './kustomize-words.ts';
+import { manifestReferences, refusedLink } from './outside-references.ts';
 import { type Replacements, replacedGenerators } from './secret-generators.ts';
 
 /** The time limit for a build, ms; it may have to fetch remote bases. */
@@ -49,6 +52,8 @@ export async function buildKustomization(
   // A base outside the repository keeps the charts below its own folder.
   const users = await chartUsers(folder);
   const roots = [root, ...users];
+  const link = await refusedLink(roots, manifestReferences(folder, new Set()));
+  if (link !== null) throw new UsageError(link);
   const replacements: Replacements = isPartial ? await replacedGenerators(root, folder) : new Map();
   const inPlace =
     replacements.size > 0 || (await canLoadGit(folder))
@@ -68,7 +73,8 @@ export async function buildKustomization(
     return objects;
   }
   const words = wordsOf(stderr.toString('utf8'));
-  const message = `${shown}: ${words || `ended with exit code ${exitCode} and no message`}`;
+  const said = withoutInputs(words, await inputsOf(root, folder)).replaceAll('\n', ' ');
+  const message = `${shown}: ${said || `ended with exit code ${exitCode} and no message`}`;
   if (networkTrouble.test(words)) throw new InfrastructureError(message);
   const position = await namedPosition(words, folder);
   const hint =
@@ -79,6 +85,23 @@ export async function buildKustomization(
     ((await encryptedInstead(words, folder)) ?? message) + hint,
     position ? { position } : {},
   );
+}
+
+/** The files that the kustomization and its bases name, and those of their texts that are no names. */
+async function inputsOf(root: string, folder: string) {
+  const repository = new Repository(root);
+  const [values, texts]: [string[], string[]] = [[], []];
+  for await (const { file, path } of referencesOf(folder)) {
+    if (path !== file) continue;
+    for (const [at, leaf] of leavesOf(await documentsIn(file))) {
+      const text = String(leaf);
+      const named = repository.inside(dirname(file), text);
+      const content = named === null ? null : repository.text(named);
+      if (content === null && (/[\s=]/.test(text) || at.includes('literals'))) values.push(text);
+      texts.push(content ?? text);
+    }
+  }
+  return { values, texts };
 }
 
 function realRoot(folder: string): Promise<string> {

@@ -16,25 +16,12 @@ export function withoutHash(name: string): string {
   return name.replace(/-[24-9bcdfghkmt]{10}$/, '');
 }
 
-/**
- * The program's message without log prefixes. Literals of a generator and the login in a URL are left
- * out, because they may be passwords.
- */
+/** The program's message without log prefixes. It may quote secrets. */
 export function wordsOf(stderr: string): string {
   const lines = stderr.split('\n').filter((line) => !/^#|^\s*$/.test(line));
-  const text = lines.join(' ').trim();
+  const text = lines.join('\n').trim();
   const logged = /"command failed" err="([\s\S]*)"$/.exec(text)?.[1]?.replace(/\\(["\\])/g, '$1');
-  return (
-    (logged ?? text)
-      .replace(/^error: /i, '')
-      // kustomize also tries a URL as a path, which has one slash.
-      .replace(/(:\/\/?)[^\s/]*@/g, '$1')
-      .replace(
-        /literal sources[\s\S]*?expected key=value/g,
-        'literal sources […]: expected key=value',
-      )
-      .replace(/literal sources:? \[[\s\S]*?\](?=: )/g, 'literal sources […]')
-  );
+  return (logged ?? text).replace(/^error: /i, '');
 }
 
 /**
@@ -83,10 +70,12 @@ function syntaxPosition(file: string, text: string, line: number): Position | nu
 function entryPosition(folder: string, file: string, text: string, words: string): Position | null {
   // Quoted texts may contain quotes, so every piece between two of them is tried.
   const quoted = words
-    .split(/['"`[\]]/)
+    .split(/['"`[\]]|literal source |, expected/)
     .map((piece) => piece.trim())
     .filter(Boolean)
     .reverse();
+  const isQuotedPatch = (entry: unknown) =>
+    typeof entry === 'string' && words.includes(`patch: ${JSON.stringify(entry.trim())}`);
   let documents: YamlDocument[];
   try {
     documents = parseYaml(text, file, 'kubernetes');
@@ -94,8 +83,8 @@ function entryPosition(folder: string, file: string, text: string, words: string
     return null;
   }
   for (const document of documents) {
-    for (const one of quoted) {
-      const found = findText(document.value, matcher(folder, one), []);
+    for (const matches of [isQuotedPatch, ...quoted.map((one) => matcher(folder, one))]) {
+      const found = findText(document.value, matches, []);
       if (found) {
         return found.isKey ? document.positionOfKey(found.path) : document.positionOf(found.path);
       }

@@ -2,12 +2,16 @@ import { readdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { asList, type JsonMap } from '../../model/json-value.ts';
 import { confinedPath } from '../../platform/confined-path.ts';
-import { listFolder } from '../../platform/files.ts';
+import { listFolder, pathKind } from '../../platform/files.ts';
+import { runProcess } from '../../platform/process.ts';
+import { checkoutsAround } from '../gitops/repository.ts';
 import { documentsIn, fieldsOf, referencesOf } from './kustomize-tree.ts';
 import { kustomizationNames } from './kustomize-words.ts';
 
 /** `helm dependency build` takes the repositories from the lock file, if there is one. */
 const dependencyFile = /^(Chart|requirements)\.(yaml|lock)$/;
+
+export const packageAdvice = '; if you trust it, give the archive of helm package';
 
 /** Local sources, by their paths from the repository's root. */
 interface DiscoveredSource {
@@ -19,7 +23,7 @@ interface DiscoveredSource {
 /**
  * Checks a source that was found in a repository, and not named by the user, before it is read.
  * kustomize follows bases and charts out of the repository, and Helm links and dependencies.
- * @returns a sentence about the first reference that leads outside; null when none does
+ * @returns a sentence about the first reference that leads outside or to an ignored file; null when none does
  */
 export async function outsideReference(
   root: string,
@@ -32,8 +36,11 @@ export async function outsideReference(
     ...(manifests?.split('\n') ?? []).map((path) => manifestReferences(at(path), seen)),
     ...(chart ? [chartReferences({ path: at(chart) }, new Set(), true)] : []),
   ];
+  const references: Reference[] = [];
   for (const walk of walks) {
-    for await (const { file, path, isUnreadable } of walk) {
+    for await (const reference of walk) {
+      const { file, path, isUnreadable } = reference;
+      references.push(reference);
       if (isUnreadable)
         return `${relative(real, path)} is not plain, valid YAML, so its references cannot be checked; correct or simplify it`;
       if (confinedPath(real, path) !== null) continue;
@@ -43,7 +50,49 @@ export async function outsideReference(
         : `${relative(real, file)} refers to ${shown}, which leads outside the repository`;
     }
   }
+  return refusedLink([real], references);
+}
+
+/**
+ * A template can print what its chart links to, and a file that Git ignores often holds credentials.
+ * @param roots the real folders to which a link may lead
+ * @returns a sentence about the first link that is refused; null when none is
+ */
+export async function refusedLink(
+  roots: readonly string[],
+  references: AsyncIterable<Reference> | Iterable<Reference>,
+): Promise<string | null> {
+  for await (const { path, linkOf } of references) {
+    const target = linkOf && (await realpath(path).catch(() => null));
+    if (!linkOf || !target || confinedPath(linkOf, target) !== null) continue;
+    const problem = roots.some((root) => confinedPath(root, target) !== null)
+      ? await ignoredIn(path, target)
+      : 'outside the repository (without Git, the working folder)';
+    if (problem) return `${relative(roots[0] ?? '.', path)} leads ${problem}${packageAdvice}`;
+  }
   return null;
+}
+
+/** A dependency's archive and the lock file are Helm's own work, which Git usually ignores. */
+async function ignoredIn(link: string, target: string): Promise<string | null> {
+  if (checkoutsAround(target).length === 0) return null;
+  const isFolder = (await pathKind(target)) === 'folder';
+  const [cwd, name] = isFolder ? [target, '.'] : [dirname(target), basename(target)];
+  // A checkout's own configuration may name programs that watch or fetch its files.
+  const git = ['-c', 'core.fsmonitor=', '--literal-pathspecs', 'ls-files', '-z'];
+  const args = [...git, '--others', '--ignored', '--exclude-standard', '--', name];
+  const env = { ...process.env, GIT_ALLOW_PROTOCOL: 'none', GIT_NO_LAZY_FETCH: '1' };
+  const options = { cwd, env, timeoutMs: 60_000, signal: new AbortController().signal };
+  const listed = await runProcess('git', args, options).catch(() => null);
+  if (listed?.exitCode !== 0) return 'to a file that Git may ignore, and git ls-files fails there';
+  // The target's own name counts too, because a link may have any.
+  const isHelms = (file: string) =>
+    /(\.tgz|(Chart|requirements)\.lock)$/.test(file) &&
+    /\/charts\/[^/]+$|\.lock$/.test(isFolder ? join(link, file) : link);
+  const file = String(listed.stdout)
+    .split('\0')
+    .find((one) => one !== '' && !isHelms(one));
+  return file === undefined ? null : `to ${file}, which Git ignores`;
 }
 
 /** The walks yield each path before they read it, so nothing outside is read. */
@@ -52,6 +101,8 @@ interface Reference {
   /** The file that names it; left out for a symbolic link and for the source itself. */
   readonly file?: string;
   readonly isUnreadable?: boolean;
+  /** Only of a symbolic link in a chart: the real folder of that chart. */
+  readonly linkOf?: string;
 }
 
 export async function* manifestReferences(
@@ -74,11 +125,13 @@ export async function* manifestReferences(
 /**
  * Helm reads every file of a chart's folder, through links too, and templates can print them.
  * @param isTop whether Helm builds its dependencies; a file further down may be a template
+ * @param home the chart of which this is a part
  */
 export async function* chartReferences(
   chart: Reference,
   seen: Set<string>,
   isTop = false,
+  home?: string,
 ): AsyncGenerator<Reference> {
   yield chart;
   const folder = await realpath(chart.path).catch(() => null);
@@ -88,7 +141,9 @@ export async function* chartReferences(
   for (const entry of entries) {
     const path = join(folder, entry.name);
     const isWalked = entry.isSymbolicLink() || (entry.isDirectory() && entry.name !== '.git');
-    if (isWalked) yield* chartReferences({ path }, seen);
+    const linkOf = home ?? folder;
+    const inner = entry.isSymbolicLink() ? { path, linkOf } : { path };
+    if (isWalked) yield* chartReferences(inner, seen, false, linkOf);
     if (!dependencyFile.test(entry.name)) continue;
     const documents = await documentsIn(path);
     if (documents === null && isTop) yield { path, isUnreadable: true };

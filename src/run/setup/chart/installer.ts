@@ -63,13 +63,14 @@ export async function openInstaller(
       if (command === 'install' && (await isReleaseInstalled(context, release.name))) {
         return `namespace ${namespace} has a release of that name already`;
       }
-      const { stdout, error } = await renderLive({ ...context, helm, namespace }, command, chart);
+      const result = await renderLive({ ...context, helm, namespace }, command, chart);
+      const { stdout, error, rawError = error ?? '' } = result;
       if (error === null) {
         const rendered = renderedChart(release, `${stdout}\n---\n${definitions}`, helm);
         await rememberChartOrigins(helm, release, stdout, rendered.objects);
         return rendered;
       }
-      if (/no matches for kind "\w+" in version "monitoring\.coreos\.com/.test(error)) {
+      if (/no matches for kind "\w+" in version "monitoring\.coreos\.com/.test(rawError)) {
         return 'this cluster does not serve monitoring.coreos.com, which the chart uses';
       }
       // For example, the chart's own Namespace. A plain apply still refuses objects that the run
@@ -78,8 +79,8 @@ export async function openInstaller(
         error,
       );
       if (existing) return `${existing[1]} exists already`;
-      if (isForbidden(error)) return `that needs more rights (${error})`;
-      if (isClusterTrouble(error)) throw new InfrastructureError(`helm ${command}: ${error}`);
+      if (isForbidden(rawError)) return `that needs more rights (${error})`;
+      if (isClusterTrouble(rawError)) throw new InfrastructureError(`helm ${command}: ${error}`);
       throw chartError(command, release, error);
     },
     async start(command, { release }, wanted) {
@@ -140,7 +141,7 @@ async function renderLive(
     const result = await renderOnCluster(helm, command, release);
     const isOfObjects =
       /unable to build kubernetes objects|resource mapping not found|exists and cannot be imported|could not get information about the resource/;
-    if (!release.partial || !isOfObjects.test(result.error ?? '')) return result;
+    if (!release.partial || !isOfObjects.test(result.rawError ?? '')) return result;
   }
   const flags = [...release.partial.flags, ...(command === 'upgrade' ? ['--is-upgrade'] : [])];
   if (helm.version.startsWith('3.'))
