@@ -66,7 +66,8 @@ export function originError(origin: Origin | undefined, message: string): UsageE
 /** "expected …, got …" with a hint. What was given is left out when it may be a password. */
 export function valueError(origin: Origin, id: PlanFieldId, value: unknown): UsageError {
   const { codec } = planField(id);
-  const given = origin.kind === 'option' ? JSON.stringify(value) : describeGiven(value);
+  const given =
+    origin.kind === 'option' ? JSON.stringify(value) : describeGiven(value, codec.expected);
   const got = codec.secret ? 'something else' : given;
   return originError(origin, `expected ${codec.expected}, got ${got}${codec.hint(value)}`);
 }

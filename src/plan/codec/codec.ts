@@ -33,8 +33,9 @@ export interface Codec<T> {
 }
 
 /** A wrong value of a plan file. A text may hold a secret, but a number is shown beside its range. */
-export function describeGiven(value: unknown): string {
-  return typeof value === 'number' ? String(value) : describeValue(value);
+export function describeGiven(value: unknown, expected = ''): string {
+  if (typeof value === 'number') return String(value);
+  return expected.startsWith(describeValue(value)) ? 'something else' : describeValue(value);
 }
 
 const plain = {

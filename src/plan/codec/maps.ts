@@ -54,7 +54,7 @@ export function mapOf<V extends object>(fields: MapFieldsOf<V>, options: MapsOpt
         return { path: [key], atKey: true, message };
       }
       if (value === null || codec.fromYaml(value) !== undefined) continue;
-      const got = `got ${describeGiven(value)}${codec.hint(value)}`;
+      const got = `got ${describeGiven(value, codec.expected)}${codec.hint(value)}`;
       return { path: [key], message: `expected ${codec.expected}, ${got}` };
     }
     const conflict = options.conflict?.(step) ?? null;

@@ -156,7 +156,9 @@ function valuesOf(map: JsonMap): Values | Problem {
     const { codec } = keys[key];
     values[key] = codec.fromYaml(value);
     if (values[key] !== undefined) continue;
-    const got = codec.secret ? '' : `, got ${describeGiven(value)}${codec.hint(value)}`;
+    const got = codec.secret
+      ? ''
+      : `, got ${describeGiven(value, codec.expected)}${codec.hint(value)}`;
     return { path: [key], message: `expected ${codec.expected}${got}` };
   }
   return values;

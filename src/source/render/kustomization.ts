@@ -97,7 +97,8 @@ async function inputsOf(root: string, folder: string) {
       const text = String(leaf);
       const named = repository.inside(dirname(file), text);
       const content = named === null ? null : repository.text(named);
-      if (content === null && (/[\s=]/.test(text) || at.includes('literals'))) values.push(text);
+      if (content === null && (/\s|^[\w.]+=/.test(text) || at.includes('literals')))
+        values.push(text);
       texts.push(content ?? text);
     }
   }

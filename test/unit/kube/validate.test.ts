@@ -97,9 +97,9 @@ describe('validateManifests refuses, with the line', () => {
       'a wrong type',
       'replicas: 3',
       'replicas: "six"',
-      'f.yaml:6:13: StatefulSet redis: spec.replicas: expected a whole number, got the text "six"',
+      'f.yaml:6:13: StatefulSet redis: spec.replicas: expected a whole number, got a text',
     ],
-    ['a fraction', 'replicas: 3', 'replicas: 2.5', 'expected a whole number, got the number 2.5'],
+    ['a fraction', 'replicas: 3', 'replicas: 2.5', 'expected a whole number, got a fraction'],
     ['a negative number', 'replicas: 3', 'replicas: -1', 'spec.replicas is -1'],
     [
       'a map for a list',

@@ -83,7 +83,7 @@ keep: on-failure
       'p.yaml:2:9: workload.rate: expected a number above 0, at most 100000, got 0',
     ],
     ['a rate too high', 'workload: {rate: 100001}\n', 'got 100001'],
-    ['a rate as text', 'workload: {rate: "200"}\n', 'got "200"'],
+    ['a rate as text', 'workload: {rate: "200"}\n', 'got a text'],
     [
       'failovers -1',
       'faults: {failovers: -1}\n',
@@ -104,7 +104,7 @@ keep: on-failure
     [
       'an unknown fault',
       'faults: {name: master-deelte}\n',
-      'got "master-deelte"; did you mean master-delete?',
+      'got a text; did you mean master-delete?',
     ],
     ['an unknown topology', 'setup: {topology: clustr}\n', 'did you mean cluster?'],
     ['an unknown provider', 'provider: {name: knd}\n', 'did you mean kind?'],

@@ -23,13 +23,19 @@ test.each([
 });
 
 test.each([
-  ['is the key of a secret', 'password', '--set auth.password=Xy7kq', undefined],
-  ['is part of a secret', 'production', 'production-Xy7kq', /production-Xy7kq/],
-  ['contains a secret', 'known Xy7kq', 'known Xy7kq', /known/],
-])('hides the line in which a variable %s', async (_, ANY, line, known) => {
+  [
+    'is the key of a secret',
+    'password',
+    '--set auth.password=Xy7kq',
+    undefined,
+    '--set auth.******=******',
+  ],
+  ['is part of a secret', 'production', 'production-Xy7kq', /production-Xy7kq/, '******'],
+  ['contains a secret', 'known Xy7kq', 'known Xy7kq', /known/, '******'],
+])('hides both where a variable %s', async (_, ANY, line, known, shown) => {
   const redact = known && ((text: string) => text.replace(known, '******'));
   const script = `exec >&2; echo '${line}'; echo failed; false`;
-  expect((await run(script, { env: { ...env, ANY }, redact })).said).toBe('******\nfailed');
+  expect((await run(script, { env: { ...env, ANY }, redact })).said).toBe(`${shown}\nfailed`);
 });
 
 test.each([

@@ -76,7 +76,7 @@ export async function openInstaller(
       // For example, the chart's own Namespace. A plain apply still refuses objects that the run
       // does not own.
       const existing = /(\w+ "[^"]+") in namespace "[^"]*" exists and cannot be imported/.exec(
-        error,
+        rawError,
       );
       if (existing) return `${existing[1]} exists already`;
       if (isForbidden(rawError)) return `that needs more rights (${error})`;

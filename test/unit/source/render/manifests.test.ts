@@ -75,7 +75,7 @@ describe('what is not a set of Kubernetes objects is a UsageError with its posit
     [
       'a label that is a boolean',
       `${configMap('a')}  labels:\n    cluster: yes\n`,
-      ':6:14: ConfigMap a: metadata.labels: cluster must be text, got the boolean true',
+      ':6:14: ConfigMap a: metadata.labels: cluster must be text, got a boolean',
     ],
     [
       'labels as a list',

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { symlink, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -58,8 +59,10 @@ describe.runIf(hasPrograms)('a chart gets the files of a checkout, but not .git,
       'app/Chart.yaml': chartFile('app'),
       'app/.helmignore': 'files/up/app\n',
       'app/files/other.txt': '',
+      '.git/config': '# token\n',
       'app/templates/map.yaml': printing('files/up/'),
     });
+    execFileSync('git', ['init', '-q', root]);
     await symlink('../..', join(root, 'app/files/up'));
     expect(await render(join(root, 'app'))).toMatchObject(withoutToken);
   });

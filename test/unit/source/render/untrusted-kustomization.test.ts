@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { chmod, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
@@ -8,9 +9,9 @@ import { Renderer } from '../../../../src/init/search/renderer.ts';
 import { withConfinedSchemas } from '../../../../src/kube/helm/schema-references.ts';
 import { findOnPath } from '../../../../src/platform/find-on-path.ts';
 import { runOrThrow } from '../../../../src/platform/process.ts';
+import { withoutInputs } from '../../../../src/platform/program-error.ts';
 import { renderChart } from '../../../../src/source/render/chart.ts';
 import { rendersCharts } from '../../../../src/source/render/kustomize-tree.ts';
-import { wordsOf } from '../../../../src/source/render/kustomize-words.ts';
 import { loadManifests } from '../../../../src/source/render/manifests.ts';
 import { configMap, folderOf } from '../../kube/manifest-files.ts';
 
@@ -248,8 +249,8 @@ describe.skipIf(!hasPrograms)('where schemas are confined', () => {
 });
 
 it("kustomize's message keeps a URL, without its login", () => {
-  expect(wordsOf("'https://me:p@ss@host/a@v1' at /app/https:/me:p@ss@host/a")).toBe(
-    "'https://host/a@v1' at /app/https:/host/a",
+  expect(withoutInputs("'https://me:p@ss@host/a@v1' at /app/https:/me:p@ss@host/a", {})).toBe(
+    "'https://******@host/a@v1' at /app/https:/******@host/a",
   );
 });
 
@@ -261,6 +262,7 @@ describe.runIf(hasPrograms)('a named chart in a checkout', () => {
       'checkout/shared.txt': '',
       'private.txt': '',
     });
+    execFileSync('git', ['init', '-q', join(folder, 'checkout')]);
     const path = join(folder, 'checkout/cache');
     await symlink(join(folder, target), join(path, 'linked.txt'));
     return renderChart({ path, values: [], set: [], namespace: 'default' });
