@@ -18,6 +18,9 @@ export const release160 = 'f47e1052';
 /** 1.7.0, from which the hardened set-ups are upgraded in a test, and which aimed at no election. */
 export const release170 = '9fa01e2d';
 
+/** 1.8.0, which the benchmark of redaction compares with. */
+export const release180 = '4fc3ec93';
+
 export interface Release extends Disposable {
   /** Its command, to be run with `node`. */
   readonly cli: string;

@@ -28,6 +28,7 @@ const benchmarks = {
   porcupine: 'porcupine.ts',
   probes: 'probes.ts',
   'pull-request': 'pull-request.ts',
+  redact: 'redact.ts',
   'required-check': 'required-check.ts',
   routes: 'routes.ts',
   scale: 'scale.ts',

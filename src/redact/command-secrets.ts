@@ -14,7 +14,7 @@ import { valuesByPattern } from '../model/text/secret-patterns.ts';
 const secretName = String.raw`(?:[\w.-]{0,64}${cautiousPasswordWord}(?<![a-z](?:pass|pwd|auth)))`;
 const redisCli = String.raw`\b(?:redis|valkey)-(?:cli|benchmark)\b[^\n|;&]{0,500}?`;
 /** A variable or a command's output reveals nothing, and an option is not the value of another. */
-const word = String.raw`(?!"?[$\x60]|--)((?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s'";&|)])(?:\\.|[^\s'";&|)])*)`;
+const word = String.raw`(?!(?!\$')"?[$\x60]|--)((?:\$'(?:[^'\\]|\\.)*'|'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s'";&|)])(?:\\.|[^\s'";&|)])*)`;
 const curl = String.raw`\bcurl\b[^\n|;]{0,500}?[ \t]`;
 const headerOption = String.raw`(?<![\w-])(?:-H|--header)[ \t=]*`;
 const secretHeader = String.raw`(?:${secretName}|[\w-]{1,64}-key):`;
@@ -155,7 +155,7 @@ export function commandSecrets(command: ProbeCommand): readonly string[] {
   }
   const found = positions
     .flatMap((position) => [...command.matchAll(position)])
-    .map(([, , value = '']) => value.replace(/^(["'])(.*)\1$/s, '$2'));
+    .map(([, , value = '']) => value.replace(/^\$?(["'])(.*)\1$/s, '$2'));
   return [
     ...found,
     ...found.map((value) => value.replaceAll(/\\(.)/g, '$1')),

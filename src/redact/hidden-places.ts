@@ -9,7 +9,8 @@ import { hideUrlSecrets, redactionMark } from '../model/text/hidden-values.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
 import { routingOf } from '../source/routes/routing.ts';
 import { redisWord, textsIn } from '../source/select/object-facts.ts';
-import { minLiteralLength } from './literals.ts';
+import { minLiteralLength } from './matcher.ts';
+import { publicIds } from './random-tokens.ts';
 import { isToolObject, type RedisParts, redisPartsOf } from './redis-parts.ts';
 import { isSecretName, type Known, shownArgument, shownFile, shownValue } from './shown-values.ts';
 import { vocabularyOf } from './words.ts';
@@ -59,7 +60,10 @@ export function judgeValues(objects: readonly KubeObject[]): Judged {
 function knownIn(objects: readonly KubeObject[], { servers }: RedisParts): Known {
   const names = objects.flatMap(({ metadata }) => [metadata.name, metadata.namespace ?? []].flat());
   const labels = objects.flatMap(({ metadata }) => textsIn(metadata.labels));
-  const vocabulary = vocabularyOf([...names, ...labels, ...objects.flatMap(imagesOf)]);
+  const ids = publicIds(
+    textsIn(objects.filter((one) => one.kind !== 'Secret' && !isToolObject(one))),
+  );
+  const vocabulary = vocabularyOf([...names, ...labels, ...ids, ...objects.flatMap(imagesOf)]);
   const ofRoutes = routingOf({ objects, servers })
     .clients.flatMap(({ routes }) => routes)
     .flatMap(({ addresses, masterName }) => [

@@ -1,75 +1,54 @@
-/** Hides any number of texts of any length in one pass. A regular expression has limits on both. */
+/** Says where in a text a secret value counts, and hides it there. Pure. */
 
 import { redactionMark } from '../model/text/hidden-values.ts';
-import { escaped } from '../model/text/secret-patterns.ts';
+import { base64Forms } from '../model/text/secret-encodings.ts';
+import {
+  between,
+  matcher,
+  minLiteralLength,
+  type Place,
+  replaceSpans,
+  type Sought,
+} from './matcher.ts';
 import { vocabularyOf } from './words.ts';
 
-/** A shorter text is in a log by chance too often. */
-export const minLiteralLength = 8;
+const { isName } = vocabularyOf([]);
+/** This much of a token tells whether it reads as a name. */
+const maxNameLength = 200;
 
-/** After eight more characters, a character has left the 32 bits. */
-function rolled(hash: number, code: number): number {
-  return (hash << 4) ^ code;
+export const everywhere: Place = () => true;
+/** A word may also follow an option, as in `-pWORD`, or a terminal's colour. */
+const asWord = between(
+  String.raw`(?<![^\W_])|(?<=(?:^|\s)-[a-zA-Z]|\x1b\[[\d;]{0,20}m)`,
+  String.raw`(?![^\W_])`,
+);
+/** Not as part of an address or a name, but also before a full stop or after an underscore. */
+export const alone = between(String.raw`(?<![^\W_]|\w[.:/-])`, String.raw`(?![^\W_]|[.:/-]\w)`);
+
+/** A plain word never counts inside another word. */
+export function usualPlace(value: string): Place {
+  return /^(?:[A-Za-z][a-z]{0,14}|[A-Z]{1,15})$/.test(value) ? asWord : everywhere;
 }
 
-/** How many characters from `start` on to hide, where a literal may begin. */
-type Match = (text: string, start: number, literal: string) => number;
-
-const whole: Match = (text, start, literal) =>
-  text.startsWith(literal, start) ? literal.length : 0;
-
-/** Texts that overlap get one mark, so that no rest of either stays. */
-export function hidingLiterals(
-  literals: readonly string[],
-  match: Match = whole,
-): (text: string) => string {
-  const byStart = Map.groupBy(
-    new Set(literals.filter(({ length }) => length >= minLiteralLength)),
-    (literal) => {
-      let hash = 0;
-      for (let at = 0; at < minLiteralLength; at++) hash = rolled(hash, literal.charCodeAt(at));
-      return hash;
-    },
-  );
-  if (byStart.size === 0) return (text) => text;
-  return (text) => {
-    let [shown, doneTo, hash] = ['', 0, 0];
-    for (let at = 0; at < text.length; at++) {
-      hash = rolled(hash, text.charCodeAt(at));
-      const start = at + 1 - minLiteralLength;
-      const candidates = start < 0 ? undefined : byStart.get(hash);
-      if (candidates === undefined) continue;
-      for (const literal of candidates) {
-        const length = match(text, start, literal);
-        if (length === 0) continue;
-        if (start >= doneTo) shown += `${text.slice(doneTo, start)}${redactionMark}`;
-        doneTo = Math.max(doneTo, start + length);
-      }
-    }
-    return shown + text.slice(doneTo);
-  };
+/** A value that may be no secret counts only as a word, unless it is long. */
+export function carefulPlace(value: string): Place {
+  return value.length < minLiteralLength ? asWord : usualPlace(value);
 }
 
-/** As `hidingLiterals`, and a shorter text is hidden where it is a word of its own. */
-export function hidingWords(words: readonly string[]): (text: string) => string {
-  const hideLong = hidingLiterals(words);
-  const short = [...new Set(words.filter(({ length }) => length < minLiteralLength))];
-  if (short.length === 0) return hideLong;
-  const any = short.sort((a, b) => b.length - a.length).map(escaped);
-  // An escape such as \n or %3D ends with a letter or digit too.
-  const start = String.raw`(?:(?<![^\W_])|(?<=\\[nrt]|%[\dA-Fa-f]{2}))`;
-  const pattern = new RegExp(`${start}(?:${any.join('|')})(?![^\\W_])`, 'g');
-  return (text) => hideLong(text).replace(pattern, redactionMark);
+/** A message may cut a token off. What is left counts unless it reads as a name. */
+const cutOff: Place = (text, start, end) =>
+  !/\w/.test(text.charAt(end)) && !isName(text.slice(start, Math.min(end, start + maxNameLength)));
+
+/** The value at its place, its beginning if it is a token, and its base64 anywhere. */
+export function inAllForms(value: string, place: Place): readonly Sought[] {
+  const isToken = /^[^\s"'=:;,()<>[\]{}]+=*$/.test(value);
+  return [
+    { value, place, cutPlace: isToken ? cutOff : undefined },
+    ...base64Forms(value).map((form) => ({ value: form, place: everywhere })),
+  ];
 }
 
-/** Hides the beginning of a token that a message has cut off, unless that part reads as a name. */
-export function hidingCutTokens(values: readonly string[]): (text: string) => string {
-  const { isName } = vocabularyOf([]);
-  const tokens = values.filter((value) => /^[^\s"'=:;,()<>[\]{}]+=*$/.test(value));
-  return hidingLiterals(tokens, (text, start, token) => {
-    let length = 0;
-    while (length < token.length && text[start + length] === token[length]) length++;
-    const isCut = length >= minLiteralLength && !/\w/.test(text[start + length] ?? '');
-    return isCut && !isName(token.slice(0, length)) ? length : 0;
-  });
+export function hiding(sought: readonly Sought[]): (text: string) => string {
+  const find = matcher(sought);
+  return (text) => replaceSpans(text, find(text), () => redactionMark);
 }

@@ -4,7 +4,7 @@ import { isRedisError } from '../expectations/workloads/redis-error.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { redisWord } from '../source/select/object-facts.ts';
 import { type HiddenPlace, type Judged, judgeValues } from './hidden-places.ts';
-import { minLiteralLength } from './literals.ts';
+import { minLiteralLength } from './matcher.ts';
 import { isProgramFile, isSecretName, type Known, shownValue } from './shown-values.ts';
 import { systemErrors } from './words.ts';
 
@@ -42,13 +42,8 @@ export function loggedValues(
         .filter(({ value }) => value.length >= minLiteralLength)
         .filter(({ name, value }) => shownValue(name, value, known) !== value)
         .filter(({ name, value }) => isSecretName(name) || !isOrdinary(value))
-        // Also match the value after the kubelet unescapes `$$`, and after an app unescapes
-        // backslashes.
-        .flatMap(({ value }) => [
-          value,
-          value.replaceAll('$$', '$'),
-          value.replaceAll(/\\(.)/g, '$1'),
-        ]),
+        // The kubelet unescapes `$$`.
+        .flatMap(({ value }) => [value, value.replaceAll('$$', '$')]),
     ]);
   return [...new Set(values)].filter(({ length }) => length >= minLiteralLength);
 }

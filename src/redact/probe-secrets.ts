@@ -8,7 +8,7 @@ import {
   urlPattern,
 } from '../model/text/hidden-values.ts';
 import { cautiousPasswordWord } from '../model/text/password-names.ts';
-import { encodingsOf, escapesPattern } from '../model/text/secret-encodings.ts';
+import { base64Forms } from '../model/text/secret-encodings.ts';
 import { escaped } from '../model/text/secret-patterns.ts';
 import {
   commandSecrets,
@@ -16,6 +16,8 @@ import {
   secretFields,
   urlPassword,
 } from './command-secrets.ts';
+import { hiding } from './literals.ts';
+import { between } from './matcher.ts';
 import type { Redact } from './redact.ts';
 
 /** The probe to show or store: without its query values, header values, body and passwords. */
@@ -100,17 +102,12 @@ export function redactProbeQueries(probes: readonly ProbePlan[] = []): Redact {
     .flatMap(({ target }) => urlsOf(target))
     .flatMap(parametersOf)
     .filter(({ value }) => value !== '' && !isVariable(value))
-    .map(({ name, value }) => {
-      const before = `(?:[?&]|&amp;|%3F|%26|u0026)${name && `${escaped(name)}(?:=|%3D)`}`;
-      const forms = new Set(
-        decodingsOf(value).flatMap((one) => [
-          ...encodingsOf(one).map(escaped),
-          escapesPattern(one),
-        ]),
-      );
-      return new RegExp(String.raw`(${before})(?:${[...forms].join('|')})(?!\w)`, 'gi');
+    .flatMap(({ name, value }) => {
+      const place = between(`(?<=[?&]${name && `${escaped(name)}=`})`, String.raw`(?!\w)`, 'i');
+      const forms = decodingsOf(value).flatMap((one) => [one, ...base64Forms(one)]);
+      return forms.map((form) => ({ value: form, place }));
     });
-  return (text) => pairs.reduce((rest, pair) => rest.replace(pair, `$1${redactionMark}`), text);
+  return hiding(pairs);
 }
 
 function isVariable(value: string): boolean {

@@ -1,17 +1,15 @@
 import type { EventBody } from '../model/event.ts';
 import { hideSecretsOfUrls, redactionMark } from '../model/text/hidden-values.ts';
-import { encodingsOf, escapesPattern } from '../model/text/secret-encodings.ts';
-import { escaped, redactByPattern } from '../model/text/secret-patterns.ts';
+import { redactByPattern } from '../model/text/secret-patterns.ts';
 import { hideRequestSecrets } from './command-secrets.ts';
 import { mapFields, sentenceFields } from './event-fields.ts';
-import { hidingCutTokens, hidingLiterals, hidingWords } from './literals.ts';
+import { alone, carefulPlace, inAllForms, usualPlace } from './literals.ts';
+import { matcher, replaceSpans } from './matcher.ts';
 import type { Secrets } from './secrets.ts';
 import { redactWeak } from './weak-passwords.ts';
 
 export type Redact = (text: string) => string;
 
-/** V8 refuses a literal of 32,768 characters, and quotes it. An encoding has up to 15 for one. */
-const maxPatternLength = 2000;
 /** A pattern would end a value at this punctuation or escape, and leave a rest that is not known. */
 const endsValue = /[\s"',;)}\]%\\+]/;
 
@@ -19,34 +17,22 @@ const endsValue = /[\s"',;)}\]%\\+]/;
  * Redacts secrets in human-readable text, by pattern and by value in each encoding. Never use it on
  * what is judged (ids, addresses, roles, keys, op ids): a verdict must not depend on a password.
  */
-export function redactor({ anywhere: all, asWords, weak = [], unknown = [] }: Secrets): Redact {
-  const anywhere = all.filter(({ length }) => length <= maxPatternLength);
-  const files = all.filter(({ length }) => length > maxPatternLength);
-  // The other unknown values come last, because one may be a part of a password.
-  const hideFirst = hidingLiterals(
-    [...files, ...unknown.filter((value) => endsValue.test(value))].flatMap(encodingsOf),
-  );
-  const hideLast = hidingWords(unknown.flatMap(encodingsOf));
-  const hideCut = hidingCutTokens([...anywhere, ...unknown]);
-  const pattern = alternatives([
-    ...anywhere.flatMap((value) => encodingsOf(value).map(escaped)),
-    ...asWords.flatMap((value) => [
-      // Not as part of an address or a name, but also before a full stop or after an underscore.
-      `(?<![^\\W_]|\\w[.:/-])${escaped(value)}(?![^\\W_]|[.:/-]\\w)`,
-      ...encodingsOf(value).flatMap((form) => (form === value ? [] : escaped(form))),
-    ]),
+export function redactor({ anywhere, asWords, weak = [], unknown = [] }: Secrets): Redact {
+  const certain = new Set(anywhere);
+  const find = matcher([
+    ...anywhere.flatMap((value) => inAllForms(value, usualPlace(value))),
+    ...asWords.flatMap((value) => inAllForms(value, alone)),
+    ...unknown.flatMap((value) =>
+      certain.has(value) ? [] : inAllForms(value, carefulPlace(value)),
+    ),
   ]);
-  const punctuated = alternatives(
-    anywhere.filter((value) => /[^a-z\d]/i.test(value)).map(escapesPattern),
-  );
-  const hideEarly: Redact = (found) => (endsValue.test(found) ? redactionMark : found);
   const hideWeak = redactWeak(weak);
   return (given) => {
-    const text = hideFirst(given);
-    const whole = punctuated === null ? text : text.replace(punctuated, hideEarly);
-    const byPattern = hideWeak(redactByPattern(whole));
-    const byValue = pattern === null ? byPattern : byPattern.replace(pattern, redactionMark);
-    return hideCut(hideLast(hideRequestSecrets(byValue)));
+    // The other values come after the patterns, because one may be a part of a password.
+    const early = find(given).filter(({ start, end }) => endsValue.test(given.slice(start, end)));
+    const whole = replaceSpans(given, early, () => redactionMark);
+    const text = hideRequestSecrets(hideWeak(redactByPattern(whole)));
+    return replaceSpans(text, find(text), () => redactionMark);
   };
 }
 
@@ -88,10 +74,4 @@ export function redactError(error: unknown, redact: Redact): void {
     if (one instanceof AggregateError) for (const inner of one.errors) visit(inner);
   };
   visit(error);
-}
-
-/** The longest first, because one value may be part of another. */
-function alternatives(patterns: readonly string[]): RegExp | null {
-  const ordered = [...new Set(patterns)].toSorted((a, b) => b.length - a.length);
-  return ordered.length === 0 ? null : new RegExp(ordered.join('|'), 'gu');
 }

@@ -1,16 +1,18 @@
 /** Splits the text of a Secret, in any format, into the words that could be credentials. Pure. */
 
-import { unescape as unescapeUrl } from 'node:querystring';
+import { cachedByObject } from '../model/collections.ts';
 import { asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { secretSetting } from '../model/text/password-names.ts';
+import { readingsOf } from '../model/text/secret-encodings.ts';
 import { valuesByPattern } from '../model/text/secret-patterns.ts';
 import { versionsByDirective } from '../redis/versions.ts';
 import { meantDirective } from '../source/server/directive-names.ts';
 import { withoutComments } from '../source/server/texts.ts';
+import { namesPassword, secretUses } from '../source/stand-ins/secret-uses.ts';
 import { isToolObject } from './redis-parts.ts';
 import { isProgramFile, isSecretName } from './shown-values.ts';
-import { commonWords, systemErrors, vocabularyOf } from './words.ts';
+import { commonWords, isEnglish, systemErrors, vocabularyOf } from './words.ts';
 
 /** A shorter word is in a log by chance too often. */
 const minWordLength = 6;
@@ -26,37 +28,111 @@ const field = /([^"'`=:,;@$&?|<>()[\]{}]+)(["']?[ \t]*(?:[:>]|=(?![=\s]*$)))?/g;
 /** What a line has before its value: `- `, `KEY=`, `export KEY=`, `"key": ` or `key `. */
 const lineKey = /^(?:(?:- +|\w+ )?(["']?)[\w.-]+\1[ \t]*[=:]|[\w.-]+[ \t](?![ \t]*#))?[ \t]*/;
 
-/** The keys and decoded values of an object, if it is a Secret. */
-export function secretTexts({ kind, data, stringData }: KubeObject): readonly [string, string][] {
+/** `key: word` or `key=word` in any format. */
+const wordSetting =
+  /(?<![\w.-])([\w.-]+)["']?[ \t]*[=:][ \t]*\[?["']?([a-z]+)(?=["']?(?:$|[,;&}\]]|\s+#))/gi;
+
+/** A key of a Secret with its decoded value. */
+export interface SecretEntry {
+  readonly key: string;
+  readonly text: string;
+  /** Whether its key or its use says so. */
+  readonly isPassword: boolean;
+}
+
+/** What the Secrets hold, apart from the settings whose value is public. */
+export function secretEntries(objects: readonly KubeObject[]): readonly SecretEntry[] {
+  const secrets = objects.filter(({ kind }) => kind === 'Secret');
+  if (secrets.length === 0) return [];
+  const isPublic = publicTest(objects);
+  const allUses = objects.flatMap((reader) => secretUses(objects, reader));
+  const uses = Map.groupBy(allUses, ({ name }) => name);
+  return secrets.flatMap((secret) =>
+    secretTexts(secret).flatMap(([key, text]) => {
+      const value = text.trim();
+      const isPassword =
+        namesSecret(key) ||
+        (uses.get(secret.metadata.name) ?? []).some(
+          (use) =>
+            (use.isWhole || use.keys.includes(key)) &&
+            (use.isPassword(key) || namesSecret(use.variable ?? '')),
+        );
+      return isPassword || !(isEnglish(value) || isPublic(value)) ? { key, text, isPassword } : [];
+    }),
+  );
+}
+
+function namesSecret(key: string): boolean {
+  return (
+    isSecretName(`_${key.replace(/(?<=[a-z])Key$/, '_key')}`) ||
+    namesPassword(key.replace(/key[_.-]/i, ''))
+  );
+}
+
+function secretTexts({ data, stringData }: KubeObject): readonly [string, string][] {
   const texts = (map: unknown, encoding: BufferEncoding) =>
     Object.entries(asMap(map)).flatMap(([key, value]): [string, string][] =>
       typeof value === 'string' ? [[key, Buffer.from(value, encoding).toString()]] : [],
     );
-  return kind === 'Secret' ? [...texts(data, 'base64'), ...texts(stringData, 'utf8')] : [];
+  return [...texts(data, 'base64'), ...texts(stringData, 'utf8')];
 }
 
-/** The values, phrases and random words in the Secrets and the `files`, unless known to be public. */
+/** The values, phrases and random words in the entries, unless known to be public. */
 export function secretWords(
   objects: readonly KubeObject[],
-  files: readonly string[] = [],
+  entries: readonly Pick<SecretEntry, 'key' | 'text'>[] = secretEntries(objects),
 ): readonly string[] {
-  const found = [...objects.flatMap(secretTexts), ...files.map((text) => ['', text] as const)]
-    .filter(([, text]) => !text.includes('\0'))
-    .flatMap(([key, text]) => {
+  if (entries.length === 0) return [];
+  const isPublic = publicTest(objects);
+  const found = entries
+    .filter(({ text }) => !text.includes('\0'))
+    .flatMap(({ key, text }) => {
       const lines = text.trim().split(/\r\n?|\n/);
       const isProgram = isProgramFile(key, text);
+      const isShell = /\.(?:ba)?sh$/.test(key) || /^#!.*sh\b/.test(text);
       return [
         ...(lines.length === 1 ? lines : []),
         ...valuesByPattern(withoutComments(text)),
-        ...lines.flatMap((line) => [...randomWords(line), ...valuesIn(line.trim(), isProgram)]),
+        ...lines.flatMap((line) => [
+          // A private key in JSON has `\n` where a program prints a line break.
+          ...readingsOf(line).flatMap((reading) => randomWords(reading.text)),
+          ...withoutSettings(valuesIn(line.trim(), isProgram), line.trim()),
+          ...(isProgram ? unknownArguments(line.trim(), isShell, isPublic) : []),
+        ]),
       ];
-    });
-  const words = [...new Set(found.flatMap(readingsOf))].filter(
-    ({ length }) => length >= minWordLength,
+    })
+    .map((word) => word.trim().replace(/^\$?(["'])(.*)\1,?$/, '$2'));
+  return [...new Set(found)].filter((word) => word.length >= minWordLength && !isPublic(word));
+}
+
+/** An English word is no secret where a line gives it to an ordinary key. */
+function withoutSettings(values: readonly string[], line: string): readonly string[] {
+  const settings = [...line.matchAll(wordSetting)].flatMap(([, key = '', word = '']) =>
+    isEnglish(word) && !namesSecret(key) ? word : [],
   );
-  if (words.length === 0) return [];
-  const isPublic = publicTest(objects);
-  return words.filter((word) => !isPublic(word));
+  const words = new Set(settings);
+  return values.filter(
+    (value) => !words.has(value.trim().replaceAll(/^\[?["']?|["']?[\],]?$/g, '')),
+  );
+}
+
+/** The words that a script passes on. Three words that are only English may be a passphrase. */
+function unknownArguments(
+  line: string,
+  isShell: boolean,
+  isPublic: (word: string) => boolean,
+): readonly string[] {
+  if (/^(?:#|\/\/)/.test(line)) return [];
+  const passed = isShell
+    ? line.replace(/^[\w./-]+(?=\s|$)/, '')
+    : (line.match(quoted) ?? []).join(' ');
+  const words = passed
+    .replaceAll(/\w{1,30}:\/\/[^\s"']*|\$\{?\w+|(?<![\w-])\w+=|(?<!\S)--?[\w-]+/g, ' ')
+    .match(/[^\s"'`\\;|&()<>[\]{}=,:]+/g);
+  return (words ?? []).filter((word) => {
+    const parts = (word.match(/[\p{L}\p{N}]+/gu) ?? []).filter((part) => !isPublic(part));
+    return parts.length > 2 || parts.some((part) => part.length > 3 && !isEnglish(part));
+  });
 }
 
 /** What may have been drawn at random counts wherever it stands, also as a key or in a comment. */
@@ -99,7 +175,7 @@ function valuesIn(line: string, isProgram: boolean): readonly string[] {
   // A value may contain another format's separators.
   const assigned = bare.includes('://') ? [] : (bare.match(/(?<==)[^\s;"']+/g) ?? []);
   // A shell splits a phrase at its spaces, and takes all but the first word for a command.
-  const split = isAssignment && !bare.includes('$') ? phraseParts(bare) : [];
+  const split = isAssignment && !/\$(?!')/.test(bare) ? phraseParts(bare) : [];
   // A token may look like a key without a value, or like `KEY:TAIL`.
   const isOneToken =
     !isAssignment && data.length >= minTokenLength && /^[\w.-]+(?:=+|:[a-z]\w{0,4})$/i.test(data);
@@ -132,17 +208,8 @@ function phraseParts(value: string): readonly string[] {
   return isPhrase ? [...words, words.slice(1).join(' ')] : [];
 }
 
-/** A value as it is written, and as a shell or a parser passes it on. */
-function readingsOf(written: string): readonly string[] {
-  const text = written.trim().replace(/^(["'])(.*)\1,?$/, '$2');
-  const unescaped = text.replaceAll(/\\u([\da-f]{4})|\\(.)/gi, (_, code?: string, sign = '') =>
-    code ? String.fromCharCode(Number.parseInt(code, 16)) : sign,
-  );
-  return [text, unescaped, text.replaceAll(/'\\?'{1,2}/g, "'"), unescapeUrl(text)];
-}
-
 /** Public are paths, variables, small numbers, and the words of Redis, the system and the other manifests. */
-function publicTest(objects: readonly KubeObject[]): (word: string) => boolean {
+const publicTest = cachedByObject((objects: readonly KubeObject[]) => {
   const known = new Set([...commonWords, 'svc']);
   const add = (value: unknown): void => {
     if (typeof value === 'string')
@@ -159,8 +226,8 @@ function publicTest(objects: readonly KubeObject[]): (word: string) => boolean {
   const isKnown = (part: string): boolean =>
     /^(?:\d{0,5}|\d+(?:m?s|[kmg]i?b?))$/i.test(part) ||
     [part, part.toLowerCase(), part.replace(/-\d\d?$/, '')].some((form) => known.has(form));
-  return (word) =>
+  return (word: string): boolean =>
     (word.startsWith('/') && isName(word)) ||
     (/^\$[{(]?[A-Z_]+[})]?$/.test(word) && isWords(word)) ||
     (names.isName(word) && word.split(/[ ./:,]/).every(isKnown));
-}
+});

@@ -7,13 +7,13 @@ import { scriptSecrets, withSedBreaks } from './command-secrets.ts';
 import { judgeValues } from './hidden-places.ts';
 import { loggedValues } from './logged-values.ts';
 import { scriptTokens } from './random-tokens.ts';
-import { secretTexts, secretWords } from './secret-words.ts';
+import { secretEntries, secretWords } from './secret-words.ts';
 import type { WeakPassword } from './weak-passwords.ts';
 import { commonWords } from './words.ts';
 
 /** The values that a run must not reveal. */
 export interface Secrets {
-  /** Values that are hidden wherever they appear in a text, even within another word. */
+  /** Values that are hidden wherever they appear in a text, and unless they are plain words even within another word. */
   readonly anywhere: readonly string[];
   /**
    * Values that are too short for that, or part of a word that the report needs (`sent` of
@@ -31,6 +31,9 @@ export interface Secrets {
 
 const minAnywhereLength = 4;
 const minWordLength = 3;
+const commonText = [...commonWords].join(' ');
+/** As of `ALLOW_EMPTY_PASSWORD`. */
+const isSwitch = /^(?:yes|no|true|false)$/i;
 
 /**
  * Every secret value that a run knows: the servers' password, the values in the manifests' Secrets,
@@ -46,33 +49,40 @@ export function secretsOf(
   const isDistinct = (value: string) =>
     value.length >= minWordLength && !names.has(value) && !isCommonWord(value);
   const spelled = spelledPasswords(objects);
+  const entries = secretEntries(objects);
   const known = [...spelled.map(({ value }) => value), ...passwords.filter((one) => one !== null)];
-  const weak = [...new Set(known)]
-    .filter((value) => value.trim() !== '' && !isDistinct(value))
-    .map((value) => ({
-      value,
-      after: [...new Set(spelled.filter((one) => one.value === value).map(({ after }) => after))],
-    }));
+  const used = [
+    ...spelled,
+    ...known.map((value) => ({ value, after: [] })),
+    ...entries
+      .filter(({ text, isPassword }) => isPassword && !isSwitch.test(text.trim()))
+      .map(({ key, text }) => ({ value: text.trim(), after: key })),
+  ].filter(({ value }) => value.trim() !== '' && !isDistinct(value));
+  const weak = [...Map.groupBy(used, ({ value }) => value)].map(([value, places]) => ({
+    value,
+    after: [...new Set(places.flatMap(({ after }) => after))],
+  }));
   const values = [
-    ...objects.flatMap((object) =>
-      object.kind === 'Secret'
-        ? secretTexts(object).map(([, text]) => text)
-        : inlinePasswords(object),
-    ),
+    ...entries.map(({ text }) => text),
+    ...objects.filter(({ kind }) => kind !== 'Secret').flatMap(inlinePasswords),
     ...known,
   ]
     .flatMap((value) => [value, ...valuesByPattern(value)])
     .map((value) => value.trim())
     .filter(isDistinct);
   const unique = [...new Set(values)];
+  const nameParts = new Set([...names].flatMap(partsOfName));
   const isWord = (value: string) =>
     value.length < minAnywhereLength ||
     isNumber(value) ||
-    [...names].some((name) => `-${name}-`.includes(`-${value}-`)) ||
-    [...commonWords].some((word) => word.includes(value.toLowerCase()));
+    nameParts.has(value) ||
+    (!value.includes(' ') && commonText.includes(value.toLowerCase()));
   const judged = judgeValues(objects);
-  const files = known.filter((value) => value.includes('\n'));
-  const tokens = [...scriptTokens(judged), ...secretWords(objects, files)];
+  const files = known.filter((text) => text.includes('\n')).map((text) => ({ key: '', text }));
+  const tokens = [
+    ...scriptTokens(judged.redisTexts, judged.known),
+    ...secretWords(objects, [...entries, ...files]),
+  ];
   const unknown = [...loggedValues(objects, judged), ...tokens].filter(isDistinct);
   return {
     anywhere: unique.filter((value) => !isWord(value)),
@@ -112,6 +122,14 @@ function optionValues(list: readonly unknown[]): readonly string[] {
 function namesIn(object: KubeObject): readonly string[] {
   const { name, namespace, labels } = object.metadata;
   return [name, namespace ?? '', ...Object.values(labels ?? {}).map(String)];
+}
+
+/** `a`, `a-b`, `a-b-c`, `b`, `b-c` and `c` of `a-b-c`. */
+function partsOfName(name: string): readonly string[] {
+  const words = name.split('-');
+  return words.flatMap((_, from) =>
+    words.slice(from).map((_, more) => words.slice(from, from + more + 1).join('-')),
+  );
 }
 
 function isNumber(value: string): boolean {

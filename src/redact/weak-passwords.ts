@@ -1,6 +1,6 @@
-import { redactionMark } from '../model/text/hidden-values.ts';
 import { surePasswordWord } from '../model/text/password-names.ts';
-import { escaped } from '../model/text/secret-patterns.ts';
+import { hiding } from './literals.ts';
+import { between, type Place } from './matcher.ts';
 
 /** A password that cannot be hidden wherever it appears, such as `redis`. */
 export interface WeakPassword {
@@ -10,23 +10,33 @@ export interface WeakPassword {
 }
 
 const tellingName = String.raw`[\w.-]{0,64}(?:${surePasswordWord}|[_r]auth)|-a|auth-pass[\s"',-]{1,80}[\w.-]+`;
-/** Between a name and its value: in a line, in a list, in a `|` block or in an entry of `env`. */
-const separator = String.raw`["']?(?:[ \t]*[:=,](?:[ \t]*\|-?\n)?\s*|[ \t]+|\n\s*- |:-|,?\s*"?value"?: ?)["']?`;
+/** Between a name and its value: in an entry of `env`, in a list, in a line or in a `|` block. */
+const separator = String.raw`["']?(?:,?\s*"?value"?: ?|\n\s*- |[ \t]*[:=,](?:[ \t]*\|-?\n)?\s*|[ \t]+|:-)["']?`;
+const places = [
+  between(String.raw`(?<=(?<![\w.-])(?:${tellingName})${separator})`, '', 'i'),
+  // An entry of `env` with its value first.
+  between(`(?<=- value: ["']?)`, String.raw`["']?\n\s*name: (?:${tellingName})\n`, 'i'),
+  // An ACL rule as an argument of its own.
+  between(`(?<=- ["']>)`, `["']`),
+];
+const endsWord = between('', String.raw`(?![\w-]|[.:/]\w)`);
+const nameBefore = new RegExp(String.raw`(?<=(?<![\w.-])([\w.-]{1,253})${separator})`, 'y');
+const nameAfter = /["']?\n\s*name: ([\w.-]+)\n/y;
 
 /** Hides such passwords where they follow a name that shows what they are, also on the next line. */
 export function redactWeak(passwords: readonly WeakPassword[]): (text: string) => string {
-  const patterns = passwords.flatMap(({ value, after }) => {
-    const word = escaped(value);
-    const own = after.filter((name) => /^[\w.-]+$/.test(name)).map(escaped);
-    const name = `(?:${[tellingName, ...own].join('|')})`;
-    return [
-      String.raw`((?<![\w.-])${name}${separator})${word}(?![\w-]|[.:/]\w)`,
-      // An entry of `env` with its value first.
-      String.raw`(- value: ["']?)${word}(?=["']?\n\s*name: ${name}\n)`,
-      // An ACL rule as an argument of its own.
-      `(- ["']>)${word}(?=["'])`,
-    ].map((source) => new RegExp(source, 'gi'));
-  });
-  return (text) =>
-    patterns.reduce((rest, pattern) => rest.replace(pattern, `$1${redactionMark}`), text);
+  return hiding(passwords.map(({ value, after }) => ({ value, place: besideName(after) })));
+}
+
+function besideName(own: readonly string[]): Place {
+  const names = new Set(own.map((name) => name.toLowerCase()));
+  const hasOwn = (pattern: RegExp, text: string, at: number): boolean => {
+    pattern.lastIndex = at;
+    return names.has(pattern.exec(text)?.[1]?.toLowerCase() ?? '\n');
+  };
+  return (text, start, end) =>
+    endsWord(text, start, end) &&
+    (places.some((place) => place(text, start, end)) ||
+      hasOwn(nameBefore, text, start) ||
+      hasOwn(nameAfter, text, end));
 }

@@ -7,9 +7,11 @@ import { createHash } from 'node:crypto';
 import { textsByKey } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redactionMark } from '../../model/text/hidden-values.ts';
-import { encodingsOf, escapesPattern } from '../../model/text/secret-encodings.ts';
-import { escaped, valuesByPattern } from '../../model/text/secret-patterns.ts';
+import { base64Forms } from '../../model/text/secret-encodings.ts';
+import { valuesByPattern } from '../../model/text/secret-patterns.ts';
 import { sedBreak, withSedBreaks } from '../../redact/command-secrets.ts';
+import { everywhere } from '../../redact/literals.ts';
+import { between, matcher, replaceSpans } from '../../redact/matcher.ts';
 import { secretsOf } from '../../redact/secrets.ts';
 import { redactWeak } from '../../redact/weak-passwords.ts';
 import { vocabularyOf } from '../../redact/words.ts';
@@ -25,8 +27,6 @@ export const madeUpPassword = /made-up-password-\d+/g;
 const aclDigest = /(?<=(?:^|[\s"'])#)[\da-f]{64}\b/g;
 /** The new name of a command is as good as a password. */
 const renamedCommand = /\brename-command["']?\s+\S+\s+\\?["']?(\w[\w-]*)/gi;
-/** A longer value is a file, whose pattern V8 may refuse. */
-const maxPatternLength = 2000;
 const { isWords } = vocabularyOf([]);
 
 type Replace = (text: string, place: TextPlace) => string;
@@ -104,7 +104,6 @@ function sha256(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
-/** The longest first, because one value may be a part of another. */
 function replacersOf(
   objects: readonly KubeObject[],
   values: readonly string[],
@@ -127,29 +126,53 @@ function replacersOf(
       ([, name = '']) => assigned.has(name) || /^[A-Z]+(_[A-Z]+)+$/.test(name),
     );
   const isPath = (value: string): boolean => /^\/[\w./-]*$/.test(value) && isWords(value);
-  return [...new Set(values)]
+  const secrets = [...new Set(values)]
     .filter((value) => !isCode(value) && !isPath(value) && !hasToken(value))
-    .sort((a, b) => b.length - a.length)
-    .map((value): Replace => {
-      if (value.length > maxPatternLength)
-        return (text) => text.replaceAll(value, () => tokenOf(value));
-      const { anywhere } = secretsOf([], [value]);
-      // Replaced everywhere, a password such as `redis` or `bitnami` would break scripts and images.
-      const isAlsoName = isWords(value) && names.some(({ text }) => text.includes(value));
-      if (anywhere.includes(value.trim()) && !isAlsoName) return everywhere(value, tokenOf);
-      const after = spelled.flatMap((found) => (found.value === value ? found.after : []));
-      return byPosition(value, after, tokenOf);
-    });
+    .sort((a, b) => b.length - a.length);
+  const distinct = new Set(secretsOf([], secrets).anywhere);
+  // Replaced everywhere, a password such as `redis` or `bitnami` would break scripts and images.
+  const isWeak = (value: string): boolean =>
+    !distinct.has(value.trim()) ||
+    (isWords(value) && names.some(({ text }) => text.includes(value)));
+  const namesBefore = (value: string) =>
+    spelled.flatMap((found) => (found.value === value ? found.after : []));
+  return [
+    byValue(
+      secrets.filter((value) => !isWeak(value)),
+      tokenOf,
+    ),
+    ...secrets.filter(isWeak).map((value) => byPosition(value, namesBefore(value), tokenOf)),
+  ];
 }
 
-function everywhere(value: string, tokenOf: (value: string) => string): Replace {
-  const forms = [
-    escapesPattern(value),
-    ...[value.replaceAll('$', '$$$$'), ...encodingsOf(value)].map(escaped),
-  ].join('|');
-  const pattern = new RegExp(isWords(value) ? `(?<![a-z])(?:${forms})(?![a-z])` : forms, 'g');
-  return (text) => text.replaceAll(pattern, () => tokenOf(value));
+const outsideWords = between('(?<![a-z])', '(?![a-z])');
+
+function byValue(values: readonly string[], tokenOf: (value: string) => string): Replace {
+  const plainOf = new Map([
+    ...values.flatMap((value) =>
+      [value.replaceAll('$', '$$$$'), ...base64Forms(value)].map((form) => [form, value] as const),
+    ),
+    ...values.map((value) => [value, value] as const),
+  ]);
+  const find = matcher(
+    [...plainOf].map(([form, value]) => ({
+      value: form,
+      place: isWords(value) ? outsideWords : everywhere,
+    })),
+  );
+  // Two passwords may differ only in their escapes.
+  return (text) =>
+    replaceSpans(text, find(text), ({ start, end, value }) =>
+      tokenOf(plainOf.get(text.slice(start, end)) ?? plainOf.get(value) ?? value),
+    );
 }
+
+const otherPlaces = [
+  between(String.raw`(?<=://[^\s:/@]*:)`, '@'),
+  between(String.raw`(?<=(?:^|[\s"'])>)`, String.raw`$|[\s"']`),
+  // A script that puts a variable in place of the value must still find the value.
+  between(String.raw`(?<=${sedBreak}\^?)`, String.raw`${sedBreak}.${sedBreak}.*\$`),
+];
 
 function byPosition(
   value: string,
@@ -157,20 +180,11 @@ function byPosition(
   tokenOf: (value: string) => string,
 ): Replace {
   const hideAfterName = redactWeak([{ value, after }]);
-  const word = escaped(value);
-  const otherPlaces = new RegExp(
-    [
-      String.raw`(?<=://[^\s:/@]*:)${word}(?=@)`,
-      String.raw`(?<=(?:^|[\s"'])>)${word}(?=$|[\s"'])`,
-      // A script that puts a variable in place of the value must still find the value.
-      String.raw`(?<=${sedBreak}\^?)${word}(?=${sedBreak}.${sedBreak}.*\$)`,
-    ].join('|'),
-    'g',
-  );
-  const replaced = (text: string): string =>
-    inPlaceOfHidden(text, hideAfterName, () => tokenOf(value)).replaceAll(otherPlaces, () =>
-      tokenOf(value),
-    );
+  const findElsewhere = matcher(otherPlaces.map((place) => ({ value, place })));
+  const replaced = (text: string): string => {
+    const rest = inPlaceOfHidden(text, hideAfterName, () => tokenOf(value));
+    return replaceSpans(rest, findElsewhere(rest), () => tokenOf(value));
+  };
   return (text, { lead, isContent }) => {
     if (!isContent || !text.includes(value)) return text;
     const isWhole = text.trim() === value && hideAfterName(lead + value).endsWith(redactionMark);

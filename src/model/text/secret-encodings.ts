@@ -1,124 +1,86 @@
-import { escaped } from './secret-patterns.ts';
+/** Undoes the escapes in which programs print a value, and gives a value's forms in base64. Pure. */
 
-const escapable = /[^a-zA-Z\d]/gu;
-/** A value with more such characters is a file, whose pattern would be slow to compile. */
-const maxEscapable = 100;
+import { decodeHTMLStrict } from 'entities/decode';
 
-/**
- * The source of an expression for a value with escapes. Encoders disagree on which characters they
- * escape and how, so each character may have any of its forms.
- */
-export function escapesPattern(value: string): string {
-  if ((value.match(escapable)?.length ?? 0) > maxEscapable) return escaped(value);
-  return `${value.replaceAll(escapable, characterPattern)}|${escaped(value)}`;
+/** A text with some of its escapes decoded. */
+export interface Reading {
+  readonly text: string;
+  /** The place in the original text of a place in this one. */
+  origin(at: number): number;
 }
 
-function characterPattern(character: string): string {
-  const hex = (number: number, digits: number): string =>
-    number
-      .toString(16)
-      .padStart(digits, '0')
-      .replaceAll(/[a-f]/g, (digit) => `[${digit}${digit.toUpperCase()}]`);
-  const code = character.codePointAt(0) ?? 0;
-  const forms = [
-    `&(?:amp;)?(?:#0*${code}|#[xX]0*${hex(code, 1)}|[a-zA-Z]{2,8});`,
-    [...Buffer.from(character)].map((byte) => String.raw`(?:%|%25|\\x)${hex(byte, 2)}`).join(''),
-    character
-      .split('')
-      .map((unit) => String.raw`\\{1,2}u${hex(unit.charCodeAt(0), 4)}`)
-      .join(''),
-    ...(character === ' ' ? [String.raw`\+`] : []),
-    // A backslash takes a whole pair if there is one, so that a row of them has only one reading.
-    character === '\\' ? String.raw`\\(?:\\|(?!\\))` : String.raw`\\{0,3}${escaped(character)}`,
-  ];
-  return `(?:${forms.join('|')})`;
+/** JSON in a string of JSON in a URL. */
+const maxNesting = 3;
+const controls: Readonly<Record<string, string>> = {
+  a: '\x07',
+  b: '\b',
+  e: '\x1b',
+  E: '\x1b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+};
+const hex = String.raw`[\da-fA-F]`;
+/** One escaped character, which may be several bytes of UTF-8. */
+const escapes = new RegExp(
+  [
+    ...['%', String.raw`\\x`].map(
+      (mark) => `${mark}(?:[c-fC-F]${hex}(?:${mark}[89abAB]${hex}){1,3}|${hex}{2})`,
+    ),
+    String.raw`\\(?:3[0-7]{2}(?:\\2[0-7]{2}){1,3}|[0-3][0-7]{2}|u${hex}{4}|U000${hex}{5}|.)`,
+    String.raw`&#?\w{1,10};`,
+    // A quote within single quotes, as a shell, BusyBox and YAML write it.
+    String.raw`'(?:\\'|"'{1,9}")?'`,
+  ].join('|'),
+  'g',
+);
+
+function decoded(found: string): string {
+  if (found.startsWith('&')) return decodeHTMLStrict(found);
+  if (found.startsWith("'")) return found.includes('"') ? found.slice(2, -2) : "'";
+  if (found.length === 2) return controls[found.charAt(1)] ?? found.charAt(1);
+  if (/^\\u/i.test(found)) return String.fromCodePoint(Number.parseInt(found.slice(2), 16));
+  const radix = /^\\\d/.test(found) ? 8 : 16;
+  const codes = found.split(/%|\\x?/).slice(1);
+  const bytes = Buffer.from(codes.map((code) => Number.parseInt(code, radix)));
+  return bytes.toString(bytes.length === 1 ? 'latin1' : 'utf8');
 }
 
-/** The usual encodings of a whole value, itself first. */
-export function encodingsOf(value: string): readonly string[] {
-  const json = JSON.stringify(value).slice(1, -1);
-  const bytes = Buffer.from(value, 'utf8');
-  const url = tryEncode(value);
-  const forms = [
-    value,
-    json,
-    JSON.stringify(json).slice(1, -1), // JSON in a string of JSON
-    asciiJson(json),
-    redisQuoted(bytes),
-    value.replaceAll('\\', '\\\\'), // Node's inspect
-    value.replaceAll(/['\\]/g, '\\$&'), // Python's repr
-    value.replaceAll('"', "'"), // Valkey's logfmt
-    value.replaceAll("'", "''"), // YAML, single quotes
-    value.replaceAll("'", String.raw`'\''`), // a shell's
-    value.replaceAll("'", `'"'"'`), // BusyBox's
-    value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;'),
-    ...['&apos;', '&#39;', '&#039;', '&#x27;'].map((mark) => xml(value).replaceAll('&apos;', mark)),
-    asciiJson(json).replaceAll('/', '\\/'), // PHP's JSON
-    json.replaceAll(/[&<>]/g, (mark) => `\\u00${mark.charCodeAt(0).toString(16)}`), // Go's JSON
-    url,
-    url.replaceAll(/%[0-9A-F]{2}/g, (code) => code.toLowerCase()),
-    url.replaceAll('%20', '+'),
-    strictUrl(url),
-    strictUrl(url).replaceAll('%20', '+'),
-    strictUrl(url).replaceAll('%2F', '/'), // Python's quote
-    tryEncode(url), // a URL in the query of another
-    ...base64Forms(bytes),
-  ];
-  return [...new Set(forms)].filter((form) => form !== '');
-}
-
-/** JSON with everything beyond ASCII as `\uXXXX`, as Python and many loggers write it. */
-function asciiJson(json: string): string {
-  return json.replaceAll(
-    /[^\x20-\x7e]/g,
-    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
-}
-
-/** Bytes as Redis quotes them in its log and in MONITOR (sds.c, sdscatrepr). */
-function redisQuoted(bytes: Buffer): string {
-  const named: Readonly<Record<number, string>> = {
-    34: '\\"',
-    92: '\\\\',
-    10: '\\n',
-    13: '\\r',
-    9: '\\t',
-    7: '\\a',
-    8: '\\b',
-  };
-  return [...bytes]
-    .map((byte) =>
-      byte >= 0x20 && byte <= 0x7e
-        ? (named[byte] ?? String.fromCharCode(byte))
-        : (named[byte] ?? `\\x${byte.toString(16).padStart(2, '0')}`),
-    )
-    .join('');
-}
-
-function xml(value: string): string {
-  return value
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replaceAll('"', '&quot;')
-    .replaceAll("'", '&apos;');
-}
-
-/** A lone surrogate cannot be encoded in a URL. */
-function tryEncode(value: string): string {
-  try {
-    return encodeURIComponent(value);
-  } catch {
-    return value;
+/** The text, and what each round of decoding makes of it. Any of them may be what was meant. */
+export function readingsOf(text: string): readonly Reading[] {
+  let last: Reading = { text, origin: (at) => at };
+  const readings = [last];
+  while (readings.length <= maxNesting && /[%&\\']/.test(last.text)) {
+    const outer = last;
+    // Where each escape ends in the decoded text, and how much shorter that text is up to there.
+    const [ends, shifts] = [[0], [0]];
+    const inner = outer.text.replace(escapes, (found: string, at: number) => {
+      const character = decoded(found);
+      const shift = (shifts.at(-1) ?? 0) + found.length - character.length;
+      ends.push(at + found.length - shift);
+      shifts.push(shift);
+      return character;
+    });
+    if (inner === outer.text) break;
+    const shiftAt = (at: number) =>
+      shifts[firstIndex(0, ends.length, (index) => (ends[index] ?? 0) > at) - 1] ?? 0;
+    last = { text: inner, origin: (at) => outer.origin(at + shiftAt(at)) };
+    readings.push(last);
   }
+  return readings;
 }
 
-/**
- * Encodes the reserved characters that encodeURIComponent leaves alone and other encoders do not
- * (RFC 3986).
- */
-function strictUrl(url: string): string {
-  return url.replaceAll(/[!'()*]/g, (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`);
+/** A binary search for the index from which on `holds` is true; `to` if there is none. */
+export function firstIndex(from: number, to: number, holds: (index: number) => boolean): number {
+  let [low, high] = [from, to];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (holds(middle)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
 }
 
 /** Shorter parts of a base64 text could belong to anything. */
@@ -128,7 +90,8 @@ const minBase64Length = 6;
  * Base64 with or without padding, URL-safe or not, and inside a longer text, where the value may
  * start at any of three byte offsets.
  */
-function base64Forms(bytes: Buffer): readonly string[] {
+export function base64Forms(value: string): readonly string[] {
+  const bytes = Buffer.from(value);
   const whole = bytes.toString('base64');
   const withNewline = Buffer.concat([bytes, Buffer.from('\n')]).toString('base64'); // `echo | base64`
   const inside = [0, 1, 2].map((offset) => {
@@ -139,7 +102,6 @@ function base64Forms(bytes: Buffer): readonly string[] {
     return text.slice(from, Math.floor(((offset + bytes.length) * 8) / 6));
   });
   const all = [whole, whole.replace(/=+$/, ''), withNewline, ...inside];
-  return [...all, ...all.map((text) => text.replaceAll('+', '-').replaceAll('/', '_'))].filter(
-    (text) => text.length >= minBase64Length,
-  );
+  const urlSafe = all.map((text) => text.replaceAll('+', '-').replaceAll('/', '_'));
+  return [...new Set([...all, ...urlSafe])].filter(({ length }) => length >= minBase64Length);
 }

@@ -6,14 +6,14 @@
 
 import { redactionMark } from './hidden-values.ts';
 
-/** A quoted value, also within a JSON string, or everything up to the next blank, comma or closing bracket. */
-const value = String.raw`(\\{1,3}"[^"\n]{1,500}?\\{1,3}"|"(?:[^"\\\n]|\\.)+"|'[^'\n]+'|[^\s"',;)}\]]+)`;
+/** A quoted value, also within a JSON string or in bash's `$'…'`, or everything up to the next blank, comma or closing bracket. */
+const value = String.raw`(\\{1,3}"[^"\n]{1,500}?\\{1,3}"|"(?:[^"\\\n]|\\.)+"|'[^'\n]+'|\$'(?:[^'\\\n]|\\.)+'|[^\s"',;)}\]]+)`;
 /** Words that follow a directive's name in prose, as in `requirepass is not set`. */
 export const proseWord =
   '(?:is|are|was|were|and|or|set|not|does|in|from|of|to|has|but|directive|without|missing|differs|failed|error|called|with|for|command|mismatch)';
 const prose = String.raw`(?!${proseWord}(?=[\s.,;:]|$))`;
 /** A reference to a variable, also printf's, or a command reveals nothing, and an empty value is no password. */
-const notReference = String.raw`(?!\\{1,3}"\\{1,3}"|(?:\\{0,3}["'])?(?:\$|<|\{|\[|\||\*{3}|\x60[a-z/]+ [^\x60\n]*\x60)|(?:\\?["'])?%s(?:["'\s]|\\["n]|$)|""|'')`;
+const notReference = String.raw`(?!\\{1,3}"\\{1,3}"|(?:\\{0,3}["'])?(?:\$(?!(?<!["']\$)'[^'])|<|\{|\[|\||\*{3}|\x60[a-z/]+ [^\x60\n]*\x60)|(?:\\?["'])?%s(?:["'\s]|\\["n]|$)|""|'')`;
 /** `automountServiceAccountToken: false`. */
 const notSwitch = String.raw`(?!(?:true|false|null)\b)`;
 /** Between a name and its value. Of a shell's expansions, only `:-` and `:=` give the name a value. */
@@ -95,15 +95,15 @@ export function valuesByPattern(text: string): readonly string[] {
   );
 }
 
-const inQuotes = /^(\\*["'])(.*)\1$/s;
+const inQuotes = /^(\$?)(\\*["'])(.*)\2$/s;
 
 function quoted(found: string): string {
-  const mark = inQuotes.exec(found)?.[1] ?? '';
-  return `${mark}${redactionMark}${mark}`;
+  const [, dollar = '', mark = ''] = inQuotes.exec(found) ?? [];
+  return `${dollar}${mark}${redactionMark}${mark}`;
 }
 
 function unquoted(found: string): string {
-  return inQuotes.exec(found)?.[2] ?? found;
+  return inQuotes.exec(found)?.[3] ?? found;
 }
 
 /** A pattern that matches this text alone. */

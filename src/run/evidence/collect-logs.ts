@@ -1,4 +1,5 @@
 import { withoutColours } from '../../expectations/log-lines.ts';
+import { cachedByObject } from '../../model/collections.ts';
 import { describeError } from '../../model/errors.ts';
 import { type PodState, restartedContainer } from '../../model/kube/pod.ts';
 import type { PlacedPod, RunContext } from '../context.ts';
@@ -27,8 +28,12 @@ export interface LogContext extends Pick<RunContext, 'redact' | 'signal' | 'unwa
   readonly clock: Pick<RunContext['clock'], 'sleep'>;
 }
 
+/** The logs that a report folder is still to get. Redacting one at once would hold up the load. */
+const unwritten = cachedByObject((_: LogContext['folder']) => new Map<string, string>());
+
 /**
- * Saves every container's log as logs/POD.CONTAINER.log, also when the run is interrupted.
+ * Saves every container's log as logs/POD.CONTAINER.log, and those kept from before the faults,
+ * also when the run is interrupted. The load must have ended.
  * Their decisive lines go into the events. A log that cannot be read is only a note.
  * @throws WriteError
  */
@@ -40,7 +45,11 @@ export async function collectLogs(context: LogContext): Promise<void> {
   const { events } = context.recorder;
   const record = recordingAtEnd(context.recorder);
   const [logs, warnings] = await readTrouble(context, deadline.signal);
-  for (const log of logs) save(context, log, null);
+  for (const log of logs) keep(context, log, null);
+  const files = unwritten(context.folder);
+  for (const [name, text] of files)
+    context.folder.write(name, context.redact(withoutColours(text)));
+  files.clear();
   const hasFault = events.some(({ kind }) => kind === 'fault');
   const syncs = hasFault ? [] : syncExcerpts(context, logs, []);
   const repeats = repeatedErrorEvents(context, logs, events);
@@ -57,9 +66,9 @@ export interface FaultLogs extends Disposable {
 
 /**
  * Reads every container's log before a fault, because Kubernetes deletes a pod's logs with the pod.
- * On disposal it saves, as logs/FAULT-before/POD.CONTAINER.log, those of the pods that were deleted
- * or restarted meanwhile. An interrupted run saves all, because it may not have seen a deletion yet.
- * @throws the signal's reason when aborted; WriteError on disposal
+ * On disposal it keeps, for logs/FAULT-before/POD.CONTAINER.log, those of the pods that were deleted
+ * or restarted meanwhile. An interrupted run keeps all, because it may not have seen a deletion yet.
+ * @throws the signal's reason when aborted
  */
 export async function keepLogsBeforeFault(
   context: LogContext,
@@ -77,7 +86,7 @@ export async function keepLogsBeforeFault(
     },
     [Symbol.dispose]() {
       for (const log of logs) {
-        if (context.signal.aborted || isReplaced(context, log.pod)) save(context, log, faultId);
+        if (context.signal.aborted || isReplaced(context, log.pod)) keep(context, log, faultId);
       }
     },
   };
@@ -133,12 +142,12 @@ async function readLogs(context: LogContext, signal: AbortSignal): Promise<Conta
   );
 }
 
-function save(context: LogContext, log: ContainerLog, faultId: string | null): void {
+function keep(context: LogContext, log: ContainerLog, faultId: string | null): void {
   const { pod, container, previous } = log;
   if ('text' in log) {
     const folder = faultId === null ? 'logs' : `logs/${faultId}-before`;
     const name = `${pod.name}.${container}${previous ? '.previous' : ''}.log`;
-    context.folder.write(`${folder}/${name}`, context.redact(withoutColours(log.text)));
+    unwritten(context.folder).set(`${folder}/${name}`, log.text);
     return;
   }
   const when = faultId === null ? '' : ` before ${faultId}`;

@@ -6,7 +6,7 @@ import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { showsSecret } from '../../../src/patch/diff.ts';
 import { hiddenPlaces } from '../../../src/redact/hidden-places.ts';
-import { hidingLiterals } from '../../../src/redact/literals.ts';
+import { everywhere, hiding } from '../../../src/redact/literals.ts';
 import { type Redact, redactor } from '../../../src/redact/redact.ts';
 import { secretsOf } from '../../../src/redact/secrets.ts';
 import { storedManifests } from '../../../src/redact/stored-manifests.ts';
@@ -206,9 +206,11 @@ test('hides each of 5,000 values of a file', () => {
 });
 
 test('texts that overlap get one mark', () => {
-  expect(hidingLiterals(['abcdefghij', 'cdefghijkl'])('abcdefghijkl abcdefghi')).toBe(
-    `${mark} abcdefghi`,
-  );
+  expect(
+    hiding(['abcdefghij', 'cdefghijkl'].map((value) => ({ value, place: everywhere })))(
+      'abcdefghijkl abcdefghi',
+    ),
+  ).toBe(`${mark} abcdefghi`);
 });
 
 test('hides the random fields of a custom resource, and keeps its images and settings', () => {

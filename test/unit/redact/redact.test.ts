@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import type { EventBody } from '../../../src/model/event.ts';
-import { encodingsOf } from '../../../src/model/text/secret-encodings.ts';
 import { redactByPattern } from '../../../src/model/text/secret-patterns.ts';
 import { redactError, redactEvent, redactor } from '../../../src/redact/redact.ts';
 import { hideSecretForms } from '../../../src/redact/secret-lines.ts';
@@ -16,7 +15,8 @@ const object = (kind: string, fields: object, name = 's') => ({
 });
 const secret = (fields: object) => object('Secret', fields);
 const base64 = (text: string) => Buffer.from(text).toString('base64');
-const redactOf = (value: string) => redactor(secretsOf([secret({ stringData: { a: value } })], []));
+const redactOf = (value: string, key = 'a') =>
+  redactor(secretsOf([secret({ stringData: { [key]: value } })], []));
 
 test('plain, encoded and given passwords are hidden', () => {
   const secrets = secretsOf(
@@ -29,7 +29,44 @@ test('plain, encoded and given passwords are hidden', () => {
   expect(redact(`${base64('xyzzy-plugh')}`)).toBe('******');
 });
 
+const escapedBytes = (value: string, spell: (byte: number) => string) =>
+  [...Buffer.from(value)]
+    .map((byte) =>
+      /[a-z\d]/i.test(String.fromCharCode(byte)) ? String.fromCharCode(byte) : spell(byte),
+    )
+    .join('');
+const hex = (code: number, digits: number) => code.toString(16).padStart(digits, '0');
+const json = (value: string) => JSON.stringify(value).slice(1, -1);
+
+/** A value as other programs write it. */
+function encodingsOf(value: string): readonly string[] {
+  const url = encodeURIComponent(value);
+  return [
+    value,
+    json(value),
+    json(json(value)),
+    json(value).replaceAll(/[^ -~]|[&<>]/g, (unit) => `\\u${hex(unit.charCodeAt(0), 4)}`),
+    json(value).replaceAll('/', '\\/'),
+    escapedBytes(value, (byte) => `\\x${hex(byte, 2)}`),
+    escapedBytes(value, (byte) => `\\${byte.toString(8).padStart(3, '0')}`),
+    escapedBytes(value, (byte) => `%${hex(byte, 2)}`),
+    value.replaceAll(/['\\]/g, '\\$&'),
+    value.replaceAll('"', "'"),
+    ...["''", String.raw`'\''`, `'"'"'`, '&apos;', '&#039;'].map((to) => value.replaceAll("'", to)),
+    value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('ä', '&auml;'),
+    value.replaceAll(/[^a-z\d]/gi, (sign) => `&#x${hex(sign.charCodeAt(0), 2)};`),
+    url,
+    url.replaceAll('%20', '+'),
+    encodeURIComponent(url),
+    encodeURIComponent(json(value)),
+    base64(value),
+    base64(`${value}\n`),
+  ];
+}
+
 const values = [
+  'has%41n-escape\\nitself"',
+  '41-follows-a-sign',
   'qu"ote-and\\backslash',
   "it's $(here)",
   'pässwörd-ключ',
@@ -46,23 +83,10 @@ test.each(values)('%j is hidden in every form, glued to anything', (value) => {
       expect(redact(text), text).not.toContain(form);
     }
   }
+  for (const sign of ['%', '\\']) expect(redact(sign + value)).not.toContain(value.slice(2));
   const inside = Buffer.from(`user:${value}:more`).toString('base64');
   const hidden = redact(`Authorization: Basic ${inside}`);
   if (value.length >= 8) expect(Buffer.from(hidden, 'base64').toString()).not.toContain(value);
-});
-
-test('covers the encodings that other programs write', () => {
-  expect(encodingsOf('a"b\\c')).toEqual(expect.arrayContaining(['a\\"b\\\\c', 'a%22b%5Cc']));
-  expect(encodingsOf('pä')).toEqual(
-    expect.arrayContaining(['p\\u00e4', 'p\\xc3\\xa4', 'p%C3%A4', 'p%c3%a4']),
-  );
-  expect(encodingsOf('a b')).toEqual(expect.arrayContaining(['a%20b', 'a+b']));
-  expect(encodingsOf("it's")).toEqual(
-    expect.arrayContaining(["it''s", "it'\\''s", 'it%27s', 'it&apos;s']),
-  );
-  expect(encodingsOf('hunter2')).toEqual(
-    expect.arrayContaining([base64('hunter2'), base64('hunter2\n')]),
-  );
 });
 
 test.each(['master', 'default', 'redis', 'true', 'redis-cluster', 'MASTER'])(
@@ -89,16 +113,18 @@ test('a short or numeric value is hidden as a word, not in addresses and longer 
   expect(redactOf('pw1')('the word is "pw1", not pw12 or a-pw1')).toBe(
     'the word is "******", not pw12 or a-pw1',
   );
-  expect(redactOf('7000')('10.0.0.1:7000@17000 said 7000')).toBe('10.0.0.1:7000@17000 said ******');
+  expect(redactOf('7000', 'password')('10.0.0.1:7000@17000 said 7000')).toBe(
+    '10.0.0.1:7000@17000 said ******',
+  );
 });
 
 test.each(['12345', 'x7Q', 'pass'])('%s is hidden beside punctuation too', (value) => {
   const text = (word: string) => `failed with ${word}. sh: ${word}: not found, pw_${word}`;
-  expect(redactOf(value)(text(value))).toBe(text('******'));
+  expect(redactOf(value, 'password')(text(value))).toBe(text('******'));
 });
 
 test('a value that is part of a word of the report does not spoil that word', () => {
-  const redact = redactOf('sent');
+  const redact = redactOf('sent', 'password');
   expect(redact('sentinel-0 answers: >sent is wrong')).toBe('sentinel-0 answers: >****** is wrong');
   expect(redact(Buffer.from('sent').toString('base64'))).toBe('******');
 });

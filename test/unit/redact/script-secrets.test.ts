@@ -60,12 +60,18 @@ test.each([
   ['https://store.example/a?sig=', 'Zq8Wm3Xn5Vb7LkMadeUp1Hc4Td6Rf9Jy2Ps0Ng3Ue5A'],
   ['https://chat.example/bot70:', 'AAHMadeUp2Lm9Xz4Vb1Nc8PwQr5Ty7Ui3Op'],
   ['https://ping.example/', '3f2b8c1e-7a4d-4e9b-b6c3-91d05e8a7f24'],
+  ['https://store.example/a?id=', '5d41402abc4b2a76b9719d911017c592'],
+  // As long as a node's id and a digest, but used as neither.
+  ['https://ping.example/', '07c37dfeb2'.repeat(4)],
+  ['https://ping.example/', '9f86d081'.repeat(8)],
 ])("the token after %s in Redis's script is shown nowhere", (start, token) => {
   for (const text of everywhere(`wget "${start}${token}"`)) expect(text).not.toContain(token);
 });
 
 test.each([
   `redis-cli cluster replicate ${'07c37dfeb2'.repeat(4)}`,
+  `redis-cli evalsha ${'07c37dfeb2'.repeat(4)} 0`,
+  `ID=${'07c37dfeb2'.repeat(4)}; echo sentinel myid $ID`,
   `echo ${'9f86d081'.repeat(8)} dump.rdb | sha256sum -c`,
 ])('%s stays', (line) => {
   for (const text of everywhere(line)) expect(text).toContain(line);

@@ -145,12 +145,13 @@ describe('around a fault', () => {
       see(pod('held', { terminating: true }));
       see(pod('restarted', { restarts: 1 }));
     }
-    expect(files).toEqual({
-      'logs/f2-before/replaced.redis.log': 'replaced ***',
-      'logs/f2-before/held.redis.log': 'held ***',
-      'logs/f2-before/restarted.redis.log': 'restarted ***',
-    });
+    expect(files, 'nothing is redacted under load').toEqual({});
     await collectLogs(context);
+    expect(Object.entries(files).filter(([name]) => name.includes('before'))).toEqual([
+      ['logs/f2-before/replaced.redis.log', 'replaced ***'],
+      ['logs/f2-before/held.redis.log', 'held ***'],
+      ['logs/f2-before/restarted.redis.log', 'restarted ***'],
+    ]);
     expect(files['logs/replaced.redis.log']).toBe('successor ***');
   });
 
@@ -187,7 +188,8 @@ describe('around a fault', () => {
       using _logs = await keepLogsBeforeFault(context, 'f1');
       interrupt();
     }
-    expect(files).toEqual({ 'logs/f1-before/a.redis.log': 'a ***' });
+    await collectLogs(context);
+    expect(files).toEqual({ 'logs/f1-before/a.redis.log': 'a ***', 'logs/a.redis.log': 'a ***' });
   });
 
   test('skips a slow log, and notes that if its pod is deleted', async () => {
