@@ -19,7 +19,7 @@ function passwordOf(index: number): string {
 function linesUpTo(bytes: number, lineOf: (index: number) => string): string {
   let text = '';
   for (let index = 0; text.length < bytes; index++) text += `${lineOf(index)}\n`;
-  return text;
+  return Buffer.from(text).toString(); // in one piece, as a text that was read
 }
 
 /** Redis's lines and an app's JSON. One line in a hundred has a password. */

@@ -1,10 +1,10 @@
 /**
  * Finds any number of values in a text, however either is escaped. It is Aho and Corasick's
  * automaton, whose states are made only when a text reaches them. The libraries make all states at
- * once, which takes gigabytes for a large Secret in all its forms. Pure.
+ * once, which takes seconds and half a gigabyte for a Secret of 1 MB in all its forms. Pure.
  */
 
-import { firstIndex, readingsOf } from '../model/text/secret-encodings.ts';
+import { firstIndex, mayHaveEscapes, readingsOf } from '../model/text/secret-encodings.ts';
 
 export interface Span {
   readonly start: number;
@@ -39,7 +39,7 @@ interface State {
   /** Most states are only ever left by one character, and need no table. */
   firstCode: number;
   first: State | undefined;
-  others: State[] | undefined;
+  others: (State | undefined)[] | undefined;
 }
 
 function transition(state: State, code: number): State | undefined {
@@ -49,7 +49,7 @@ function transition(state: State, code: number): State | undefined {
 function remember(state: State, code: number, next: State): State {
   if (state.first === undefined) [state.firstCode, state.first] = [code, next];
   else if (state.firstCode !== code) {
-    state.others ??= [];
+    state.others ??= new Array(128).fill(undefined);
     state.others[code] = next;
   }
   return next;
@@ -65,13 +65,14 @@ function folded(code: number): number {
 /** The spans are in the order of the text. Those that overlap are joined, so that no rest stays. */
 export function matcher(sought: readonly Sought[]): (text: string) => readonly Span[] {
   const byLiteral = new Map<string, Sought[]>();
-  for (const one of sought)
-    for (const { text } of one.value === '' ? [] : readingsOf(one.value)) {
-      const literal = text.replace(/[+"]/g, (sign) =>
-        String.fromCharCode(folded(sign.charCodeAt(0))),
-      );
-      if (!byLiteral.get(literal)?.push(one)) byLiteral.set(literal, [one]);
-    }
+  const add = (text: string, one: Sought): void => {
+    const literal = text.replaceAll('+', ' ').replaceAll('"', "'");
+    if (literal !== '' && !byLiteral.get(literal)?.push(one)) byLiteral.set(literal, [one]);
+  };
+  for (const one of sought) {
+    if (!mayHaveEscapes(one.value)) add(one.value, one);
+    else for (const { text } of readingsOf(one.value)) add(text, one);
+  }
   const literals = [...byLiteral.keys()].sort();
   const soughtAt = (index: number) => byLiteral.get(literals[index] ?? '') ?? [];
   const stateOf = (from: number, to: number, length: number, fallback?: State): State => {
@@ -111,19 +112,20 @@ export function matcher(sought: readonly Sought[]): (text: string) => readonly S
     return root;
   }
 
+  function longestAt(found: State | undefined, text: string, end: number): readonly Span[] {
+    if (found === undefined) return [];
+    const start = end - found.length;
+    const value = soughtAt(found.from).find(({ place }) => place(text, start, end))?.value;
+    return value ? [{ start, end, value }] : longestAt(found.fallback?.whole, text, end);
+  }
+
   function spansIn(text: string): Span[] {
     const spans: Span[] = [];
     let state = root;
     for (let end = 1; end <= text.length; end++) {
       const code = folded(text.charCodeAt(end - 1));
       state = transition(state, code) ?? remember(state, code, step(state, code));
-      for (let found = state.whole; found; found = found.fallback?.whole) {
-        const start = end - found.length;
-        const match = soughtAt(found.from).find(({ place }) => place(text, start, end));
-        if (match === undefined) continue;
-        spans.push({ start, end, value: match.value });
-        break;
-      }
+      if (state.whole) spans.push(...longestAt(state.whole, text, end));
       if (state.cut?.[1].cutPlace?.(text, end - state.cut[0], end))
         spans.push({ start: end - state.cut[0], end, value: state.cut[1].value });
     }

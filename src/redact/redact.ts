@@ -26,13 +26,15 @@ export function redactor({ anywhere, asWords, weak = [], unknown = [] }: Secrets
       certain.has(value) ? [] : inAllForms(value, carefulPlace(value)),
     ),
   ]);
+  const mark = () => redactionMark;
   const hideWeak = redactWeak(weak);
   return (given) => {
     // The other values come after the patterns, because one may be a part of a password.
-    const early = find(given).filter(({ start, end }) => endsValue.test(given.slice(start, end)));
-    const whole = replaceSpans(given, early, () => redactionMark);
+    const spans = find(given);
+    const early = spans.filter(({ start, end }) => endsValue.test(given.slice(start, end)));
+    const whole = replaceSpans(given, early, mark);
     const text = hideRequestSecrets(hideWeak(redactByPattern(whole)));
-    return replaceSpans(text, find(text), () => redactionMark);
+    return text === whole ? replaceSpans(given, spans, mark) : replaceSpans(text, find(text), mark);
   };
 }
 

@@ -47,8 +47,9 @@ let english: ReadonlySet<string> | undefined;
 
 /** Whether a text is one of the commonest English words, which any log may have by itself. */
 export function isEnglish(text: string): boolean {
+  if (!/^(?:[A-Z]?[a-z]+|[A-Z]+)$/.test(text)) return false;
   english ??= new Set([...commonest, ...common]);
-  return /^(?:.[a-z]*|[A-Z]+)$/.test(text) && english.has(text.toLowerCase());
+  return english.has(text.toLowerCase());
 }
 
 /**

@@ -48,11 +48,15 @@ function decoded(found: string): string {
   return bytes.toString(bytes.length === 1 ? 'latin1' : 'utf8');
 }
 
+export function mayHaveEscapes(text: string): boolean {
+  return /[%&\\']/.test(text);
+}
+
 /** The text, and what each round of decoding makes of it. Any of them may be what was meant. */
 export function readingsOf(text: string): readonly Reading[] {
   let last: Reading = { text, origin: (at) => at };
   const readings = [last];
-  while (readings.length <= maxNesting && /[%&\\']/.test(last.text)) {
+  while (readings.length <= maxNesting && mayHaveEscapes(last.text)) {
     const outer = last;
     // Where each escape ends in the decoded text, and how much shorter that text is up to there.
     const [ends, shifts] = [[0], [0]];
@@ -91,17 +95,18 @@ const minBase64Length = 6;
  * start at any of three byte offsets.
  */
 export function base64Forms(value: string): readonly string[] {
-  const bytes = Buffer.from(value);
-  const whole = bytes.toString('base64');
-  const withNewline = Buffer.concat([bytes, Buffer.from('\n')]).toString('base64'); // `echo | base64`
-  const inside = [0, 1, 2].map((offset) => {
-    const text = Buffer.concat([Buffer.alloc(offset), bytes])
-      .toString('base64')
-      .replace(/=+$/, '');
-    const from = Math.ceil((offset * 8) / 6);
-    return text.slice(from, Math.floor(((offset + bytes.length) * 8) / 6));
-  });
-  const all = [whole, whole.replace(/=+$/, ''), withNewline, ...inside];
-  const urlSafe = all.map((text) => text.replaceAll('+', '-').replaceAll('/', '_'));
+  const encoded = (text: string) => Buffer.from(text).toString('base64');
+  const inside = [0, 1, 2].map((offset) =>
+    encoded(' '.repeat(offset) + value).slice(
+      Math.ceil((offset * 8) / 6),
+      Math.floor(((offset + Buffer.byteLength(value)) * 8) / 6),
+    ),
+  );
+  const whole = encoded(value);
+  const withNewline = encoded(`${value}\n`); // `echo | base64`
+  const all = [whole, whole.replace(/==?$/, ''), withNewline, ...inside];
+  const urlSafe = all
+    .filter((text) => /[+/]/.test(text))
+    .map((text) => text.replaceAll('+', '-').replaceAll('/', '_'));
   return [...new Set([...all, ...urlSafe])].filter(({ length }) => length >= minBase64Length);
 }

@@ -115,9 +115,17 @@ describe('a configuration in a Secret', () => {
       unchecked: '',
     });
     const { text, unchecked } = taken(
-      withSecret({ 'redis.conf': `${kept}license-key 3f9a1c77d2e04b56\n` }),
+      withSecret({ 'redis.conf': `${kept}license-key 3f9a1c77z2e04b56\n` }),
     );
     expect([text.includes('3f9a1c77'), unchecked]).toEqual([false, 'no Secret conf']);
+  });
+
+  test('gets a stand-in for a hexadecimal token', () => {
+    const { text, unchecked } = taken(
+      withSecret({ 'redis.conf': 'appendonly yes\nlicense-key 3f9a1c77d2e04b56\n' }),
+    );
+    expect(text).not.toContain('3f9a1c77');
+    expect(unchecked).toBe('a stand-in in Secret conf: redis.conf');
   });
 
   test('with another stand-in is an unchecked change', () => {
