@@ -115,7 +115,7 @@ describe('a configuration in a Secret', () => {
       unchecked: '',
     });
     const { text, unchecked } = taken(
-      withSecret({ 'redis.conf': `${kept}license-key 3f9a1c77z2e04b56\n` }),
+      withSecret({ 'redis.conf': `${kept}license-key id-3f9a1c77z2e04b56\n` }),
     );
     expect([text.includes('3f9a1c77'), unchecked]).toEqual([false, 'no Secret conf']);
   });
