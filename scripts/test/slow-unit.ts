@@ -109,6 +109,7 @@ export const slowUnit: string[] = [
   'provider/embedded/probe-shells',
   'provider/kubeconfig/admission',
   'provider/kubeconfig/removal',
+  'redact/same-result',
   'redact/secret-words',
   'redis/connection',
   'report/answers/headline',

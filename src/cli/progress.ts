@@ -125,7 +125,7 @@ function liveProgress({ stream, elapsedMs, timeText, isListed }: DisplayOptions)
     null;
   let status = '';
   let pulse = '';
-  /** Waits may overlap; the oldest is display. */
+  /** Waits may overlap; the oldest is shown. */
   const waits = new Set<Awaited & { readonly beginMs: number }>();
   let rowsDrawn = 0;
   let timer: NodeJS.Timeout | undefined;

@@ -1,5 +1,5 @@
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { carefulPlace, hiding } from '../redact/literals.ts';
+import { carefulPlace, hidingAll } from '../redact/literals.ts';
 import { secretWords } from '../redact/secret-words.ts';
 import type { LintFinding, LintResult } from './result.ts';
 
@@ -12,7 +12,7 @@ export function withoutSecrets<Result extends LintResult>(
   if (findings.length + suppressed.length === 0 && !notes) return result;
   // Rules give the name of a directive in lower case.
   const words = secretWords(objects).flatMap((word) => [word, word.toLowerCase()]);
-  const hide = hiding(words.map((value) => ({ value, place: carefulPlace(value) })));
+  const hide = hidingAll(words.map((value) => ({ value, place: carefulPlace(value) })));
   const shown = ({ fix: { snippet, ...fix }, ...finding }: LintFinding): LintFinding => ({
     ...finding,
     message: hide(finding.message),

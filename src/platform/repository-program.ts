@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { redactByPattern } from '../model/text/secret-patterns.ts';
+import { print } from './outlet.ts';
 import { type ProcessOptions, runProcess } from './process.ts';
 import { withoutInputs } from './program-error.ts';
 
@@ -35,7 +36,7 @@ export async function runRepositoryProgram(
   args: readonly string[],
   { redact = redactByPattern, showsStdout, ...options }: ProgramOptions,
 ): Promise<ProgramResult> {
-  if (process.env.GITHUB_EVENT_NAME === 'pull_request_target') process.stderr.write(forkWarning);
+  if (process.env.GITHUB_EVENT_NAME === 'pull_request_target') print(forkWarning, 'stderr');
   let stderr = '';
   const onStderr = (text: string): void => {
     stderr += text;

@@ -9,9 +9,9 @@ import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import { redactionMark } from '../model/text/hidden-values.ts';
 import { textsIn } from '../source/select/object-facts.ts';
+import { filterOf } from './filter.ts';
 import { hideProbeSecrets } from './probe-secrets.ts';
-import { type Redact, redactor } from './redact.ts';
-import { secretsOf } from './secrets.ts';
+import type { Redact } from './redact.ts';
 
 /**
  * The secrets among the single values of charts that `objects` do not spell out, so that `secretsOf`
@@ -29,7 +29,7 @@ export function undeployedSecrets(
   if (absent.length === 0) return [];
   const data = { ...notIn(leftOut, absent) };
   const unused = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'values' }, data };
-  const redact = redactor(secretsOf([...leftOut, unused], []));
+  const redact = filterOf([...leftOut, unused], []).foreign;
   return absent.filter((value) => redact(value) !== value);
 }
 

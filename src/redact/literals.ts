@@ -48,7 +48,7 @@ export function inAllForms(value: string, place: Place): readonly Sought[] {
   ];
 }
 
-export function hiding(sought: readonly Sought[]): (text: string) => string {
+export function hidingAll(sought: readonly Sought[]): (text: string) => string {
   const find = matcher(sought);
   return (text) => replaceSpans(text, find(text), () => redactionMark);
 }

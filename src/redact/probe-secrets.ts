@@ -16,7 +16,7 @@ import {
   secretFields,
   urlPassword,
 } from './command-secrets.ts';
-import { hiding } from './literals.ts';
+import { hidingAll } from './literals.ts';
 import { between } from './matcher.ts';
 import type { Redact } from './redact.ts';
 
@@ -107,7 +107,7 @@ export function redactProbeQueries(probes: readonly ProbePlan[] = []): Redact {
       const forms = decodingsOf(value).flatMap((one) => [one, ...base64Forms(one)]);
       return forms.map((form) => ({ value: form, place }));
     });
-  return hiding(pairs);
+  return hidingAll(pairs);
 }
 
 function isVariable(value: string): boolean {

@@ -2,6 +2,7 @@ import { keepingClasses } from '../expectations/line-classes.ts';
 import type { EventBody } from '../model/event.ts';
 import { hideSecretsOfUrls, redactionMark } from '../model/text/hidden-values.ts';
 import { redactByPattern } from '../model/text/secret-patterns.ts';
+import type { Filter } from '../platform/outlet.ts';
 import { hideRequestSecrets } from './command-secrets.ts';
 import { mapFields, sentenceFields } from './event-fields.ts';
 import { alone, carefulPlace, inAllForms, usualPlace } from './literals.ts';
@@ -18,7 +19,11 @@ const endsValue = /[\s"',;)}\]%\\+]/;
  * Redacts secrets in human-readable text, by pattern and by value in each encoding. Never use it on
  * what is judged (ids, addresses, roles, keys, op ids): a verdict must not depend on a password.
  */
-export function redactor({ anywhere, asWords, weak = [], unknown = [] }: Secrets): Redact {
+export function redactor(secrets: Secrets): Redact {
+  return filterFor(secrets).foreign;
+}
+
+export function filterFor({ anywhere, asWords, weak = [], unknown = [] }: Secrets): Filter {
   const certain = new Set(anywhere);
   const find = matcher([
     ...anywhere.flatMap((value) => inAllForms(value, usualPlace(value))),
@@ -29,7 +34,7 @@ export function redactor({ anywhere, asWords, weak = [], unknown = [] }: Secrets
   ]);
   const mark = () => redactionMark;
   const hideWeak = redactWeak(weak);
-  return (given) => {
+  const foreign: Redact = (given) => {
     // The other values come after the patterns, because one may be a part of a password.
     const spans = find(given);
     const early = spans.filter(({ start, end }) => endsValue.test(given.slice(start, end)));
@@ -37,6 +42,7 @@ export function redactor({ anywhere, asWords, weak = [], unknown = [] }: Secrets
     const text = hideRequestSecrets(hideWeak(redactByPattern(whole)));
     return text === whole ? replaceSpans(given, spans, mark) : replaceSpans(text, find(text), mark);
   };
+  return { foreign, own: (text) => hideWeak(replaceSpans(text, find(text), mark)) };
 }
 
 /** Redacts the event's sentences. Its other fields are evidence and stay as they are. */

@@ -1,5 +1,5 @@
 import { surePasswordWord } from '../model/text/password-names.ts';
-import { hiding } from './literals.ts';
+import { hidingAll } from './literals.ts';
 import { between, type Place } from './matcher.ts';
 
 /** A password that cannot be hidden wherever it appears, such as `redis`. */
@@ -25,7 +25,7 @@ const nameAfter = /["']?\n\s*name: ([\w.-]+)\n/y;
 
 /** Hides such passwords where they follow a name that shows what they are, also on the next line. */
 export function redactWeak(passwords: readonly WeakPassword[]): (text: string) => string {
-  return hiding(passwords.map(({ value, after }) => ({ value, place: besideName(after) })));
+  return hidingAll(passwords.map(({ value, after }) => ({ value, place: besideName(after) })));
 }
 
 function besideName(own: readonly string[]): Place {

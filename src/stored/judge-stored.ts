@@ -6,9 +6,9 @@ import { describeError, InfrastructureError, UsageError } from '../model/errors.
 import type { Report } from '../model/report.ts';
 import { redactionMark } from '../model/text/hidden-values.ts';
 import { withFixesOf } from '../model/verdict/fix.ts';
+import { hiding } from '../redact/filter.ts';
 import { hideProbeSecrets, probeSecrets, redactProbeQueries } from '../redact/probe-secrets.ts';
-import { type Redact, redactEvent, redactor } from '../redact/redact.ts';
-import { secretsOf } from '../redact/secrets.ts';
+import { type Redact, redactEvent } from '../redact/redact.ts';
 import { changedEvidence } from './evidence-files.ts';
 import { migrateReport } from './migrate.ts';
 import { openDigests } from './stored-digests.ts';
@@ -66,7 +66,7 @@ function withoutProbeSecrets(evidence: Evidence): Evidence {
   const { plan, events } = evidence;
   if (!plan.probes) return evidence;
   const secrets = probeSecrets(plan.probes).filter((value) => !value.includes(redactionMark));
-  const [hide, hideQueries] = [redactor(secretsOf([], secrets)), redactProbeQueries(plan.probes)];
+  const [hide, hideQueries] = [hiding([], secrets), redactProbeQueries(plan.probes)];
   const redact: Redact = (text) => hideQueries(hide(text));
   const probes = plan.probes.map((probe) => hideProbeSecrets(probe, redact));
   if (isDeepStrictEqual(probes, plan.probes)) return evidence;

@@ -513,10 +513,7 @@ test.each([
 });
 
 test('only the outlet reaches the terminal', () => {
-  expect(filesWith(onHost, reachesTerminal)).toEqual([
-    'platform/repository-program.ts',
-    'source/render/command.ts',
-  ]);
+  expect(filesWith(onHost, reachesTerminal)).toEqual([]);
 });
 
 test("few files use the outlet's door for unfiltered text", () => {

@@ -7,7 +7,7 @@ import { redactionMark } from '../../model/text/hidden-values.ts';
 import { redactByPattern } from '../../model/text/secret-patterns.ts';
 import { hideRequestSecrets } from '../../redact/command-secrets.ts';
 import { type HiddenPlace, judgeValues } from '../../redact/hidden-places.ts';
-import { hiding, usualPlace } from '../../redact/literals.ts';
+import { hidingAll, usualPlace } from '../../redact/literals.ts';
 import { loggedValues } from '../../redact/logged-values.ts';
 import { replaceRandomTokens } from '../../redact/random-tokens.ts';
 import { isSecretName, type Known } from '../../redact/shown-values.ts';
@@ -34,7 +34,7 @@ export function withoutHiddenValues(objects: readonly KubeObject[]): Replaced {
     .filter(({ value, shown }) => shown !== value);
   const byPlace = new Map(places.map((place) => [idOf(place), place.shown]));
   for (const place of subcommands) byPlace.set(idOf(place), place.value);
-  const hideCopies = hiding(
+  const hideCopies = hidingAll(
     loggedValues(objects, judged)
       .filter((value) => !hasToken(value))
       .map((value) => ({ value, place: usualPlace(value) })),

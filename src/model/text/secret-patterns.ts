@@ -72,7 +72,7 @@ const patterns: readonly RegExp[] = [
   /((?:^|[\s"']))(#[0-9a-f]{64})\b/g,
   // Names that suggest a secret. `--auth secret:NAME/KEY` only says where the password is.
   new RegExp(
-    String.raw`((?:passwor[dt]|passwd|passphrase|secret|credentials?|api[_-]?key|private[_-]?key|access[_-]?token|REDISCLI_AUTH|_PASS|_PWD)(?<=(?<!-auth[ =])\b[\w.-]{1,80})(?:\\{0,3}["'])?[ \t]*${assigns}[ \t]*)${notSwitch}${notReference}${value}`,
+    String.raw`((?:passwor[dt]|passwd|passphrase|secret|credentials?|api[_-]?key|private[_-]?key|access[_-]?token|REDISCLI_AUTH|_PASS|_PWD)(?<=(?<!-(?:auth|tls|tls-client)[ =])\b[\w.-]{1,80})(?:\\{0,3}["'])?[ \t]*${assigns}[ \t]*)${notSwitch}${notReference}${value}`,
     'gi',
   ),
 ];

@@ -2,8 +2,8 @@
 
 import { rolloutObstacle } from '../../fault/pods/rolling-restart.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
-import { type Redact, redactor } from '../../redact/redact.ts';
-import { secretsOf } from '../../redact/secrets.ts';
+import { hiding } from '../../redact/filter.ts';
+import type { Redact } from '../../redact/redact.ts';
 import type { Hazard } from '../../remedy/remedy.ts';
 import { namedNamespace } from '../../remedy/workload.ts';
 import { likelyLines } from '../../source/server/likely.ts';
@@ -137,7 +137,7 @@ export function migrationFor(input: MigrationInput): Migration | null {
 function deploymentOf({ before, after, changes, random, redact }: MigrationInput): Deployment {
   const { chart } = after;
   // A chart may have drawn other passwords for the patched files.
-  const redactNew = redactor(secretsOf(after.objects, []));
+  const redactNew = hiding(after.objects);
   const assumedNamespace = chart?.release.namespace ? undefined : chart?.templating?.namespace;
   const quoting: Quoting = {
     random,

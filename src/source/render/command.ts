@@ -7,9 +7,9 @@ import { UsageError } from '../../model/errors.ts';
 import { inputLimits } from '../../model/input-limits.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type RenderPlan, renderingPath, type SetupPlan } from '../../model/plan.ts';
-import { printable } from '../../model/text/printable.ts';
 import { lastWords } from '../../model/text/text-ends.ts';
 import { decodeText, forgetInput, keptInput } from '../../platform/input-text.ts';
+import { printForeign } from '../../platform/outlet.ts';
 import { runRepositoryProgram } from '../../platform/repository-program.ts';
 import { selectRedis } from '../select/select-redis.ts';
 import { withoutOwnedWorkloads } from './manifests.ts';
@@ -104,7 +104,7 @@ async function runCommand(render: RenderPlan, signal: AbortSignal): Promise<Buff
   });
   if (exitCode === 0) return stdout;
   // The secrets are not known yet, so the command's standard error goes only to the log.
-  if (said !== '') process.stderr.write(printable(`${lastWords(said, 4000)}\n`));
+  if (said !== '') printForeign(`${lastWords(said, 4000)}\n`);
   const problem =
     exitCode === null
       ? `did not start, ran longer than ${timeoutMs / 1000} s or printed more than ${inputLimits.fileBytes / 2 ** 20} MiB`

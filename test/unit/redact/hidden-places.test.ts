@@ -6,7 +6,7 @@ import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { showsSecret } from '../../../src/patch/diff.ts';
 import { hiddenPlaces } from '../../../src/redact/hidden-places.ts';
-import { everywhere, hiding } from '../../../src/redact/literals.ts';
+import { everywhere, hidingAll } from '../../../src/redact/literals.ts';
 import { type Redact, redactor } from '../../../src/redact/redact.ts';
 import { secretsOf } from '../../../src/redact/secrets.ts';
 import { storedManifests } from '../../../src/redact/stored-manifests.ts';
@@ -207,7 +207,7 @@ test('hides each of 5,000 values of a file', () => {
 
 test('texts that overlap get one mark', () => {
   expect(
-    hiding(['abcdefghij', 'cdefghijkl'].map((value) => ({ value, place: everywhere })))(
+    hidingAll(['abcdefghij', 'cdefghijkl'].map((value) => ({ value, place: everywhere })))(
       'abcdefghijkl abcdefghi',
     ),
   ).toBe(`${mark} abcdefghi`);

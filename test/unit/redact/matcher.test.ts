@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { everywhere, hiding } from '../../../src/redact/literals.ts';
+import { everywhere, hidingAll } from '../../../src/redact/literals.ts';
 import { matcher } from '../../../src/redact/matcher.ts';
 
 const anywhere = (values: readonly string[]) =>
@@ -25,13 +25,13 @@ test.each([
   ['%2522', '%25C2%25A7x%2522y', '%2522'],
   ['&lt;😀', '&sect;x&quot;y', '&gt;'],
 ])('the escapes in %s stay beside the hidden %s', (before, value, after) => {
-  expect(hiding(anywhere(['§x"y']))(before + value + after)).toBe(`${before}******${after}`);
+  expect(hidingAll(anywhere(['§x"y']))(before + value + after)).toBe(`${before}******${after}`);
 });
 
 // Trying each value at each place would end at the test's timeout.
 test('20,000 values that begin alike are found in a text that is full of their beginning', () => {
   const start = 'postgres://tenant_';
-  const hide = hiding(anywhere(Array.from({ length: 20_000 }, (_, at) => `${start}${at}:pw`)));
+  const hide = hidingAll(anywhere(Array.from({ length: 20_000 }, (_, at) => `${start}${at}:pw`)));
   const text = start.repeat(100_000);
   expect(hide(`${text}${start}19999:pw`) === `${text}******`).toBe(true);
 });
