@@ -46,7 +46,7 @@ export async function checkChange(
   const change = await readChange(context, running !== null);
   const { weakened = [] } = change;
   const inPlan = request.planPath ? { file: request.planPath } : {};
-  if (plan.provider.confine && !given.provider.confine)
+  if (plan.provider.confine !== false && given.provider.confine === false)
     state.warn('confinement turned off', unconfinedText, inPlan);
   if (weakened.length > 0) {
     // This blocks nothing, because a required check would then forbid any such change to the plan.

@@ -3,7 +3,7 @@ import type { RouteResult } from '../model/application/routes.ts';
 import type { WorkloadResult } from '../model/application/workload.ts';
 import { unjudgedSettingsOf } from '../model/event/settings.ts';
 import type { FaultRecord } from '../model/fault.ts';
-import { firstAttemptOf } from '../model/fault-step.ts';
+import { type FaultList, firstAttemptOf } from '../model/fault-step.ts';
 import type {
   ClientResult,
   FailoverStatistics,
@@ -65,11 +65,11 @@ import { declaredExemptions, notJudgedOf } from './verdict/not-judged.ts';
 import { leftovers, runVerdict, unlessTestedOutside } from './verdict/run-verdict.ts';
 import { decide } from './verdict/steps.ts';
 import { withSettingWarnings } from './warnings/settings.ts';
-import { withUnpersistedNote } from './warnings/unpersisted.ts';
 import { warningsOf } from './warnings/warnings.ts';
 
 /** Everything that a report says about a run, computed from its evidence alone. */
 export interface Evaluation {
+  readonly faultList: FaultList;
   readonly findings: readonly Finding[];
   /** Inconclusive findings that another attempt decided; left out when there are none. */
   readonly superseded?: readonly Finding[];
@@ -216,9 +216,11 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     findings,
   );
   const pods = new Map(rolesOf(run).servers.map(({ node, pod }) => [node, pod]));
+  const { steps } = run.faultList;
   const workloads = workloadResults({ run, perFault }, findings, notJudged);
   return {
-    findings: withUnpersistedNote(run, findings),
+    faultList: run.faultList,
+    findings,
     ...(notJudged.length > 0 && { notJudged }),
     ...(superseded.length > 0 && { superseded }),
     warnings: withSettingWarnings(run, findings, warnings),
@@ -239,10 +241,9 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
     statistics: failoverStatistics([trials]),
     trials,
     // A crash is not there to be compared with held deletions, unlike the second step of --beside.
-    beside:
-      run.plan.faults.crash && run.plan.faults.steps?.length !== 2
-        ? null
-        : compareStopModes(run, records),
+    beside: steps.some(({ crash, byDefault }) => crash && (byDefault || steps.length !== 2))
+      ? null
+      : compareStopModes(run, records),
     ...(judged.length > 0 && { clients: judged.map(({ result }) => result) }),
     ...(workloads.length > 0 && { workloads }),
     ...(routes && { routes }),

@@ -2,6 +2,7 @@ import { hostStalls } from '../expectations/host-stall.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { Plan } from '../model/plan.ts';
 import { topologyOf } from '../topology/catalogue.ts';
+import { faultListOf } from '../topology/fault-list.ts';
 import type { WorldState } from '../topology/state.ts';
 import type { Settings, Topology } from '../topology/topology.ts';
 import { acknowledgedTimes } from './acknowledged.ts';
@@ -29,6 +30,7 @@ export function indexEvidence(evidence: Evidence): RunIndex {
   const ofLoad = indexLoad({ ...evidence, events }, topology);
   return {
     plan: evidence.plan,
+    faultList: evidence.faultList ?? faultListOf(evidence.plan, topology, events),
     topology,
     topologyName: evidence.topology,
     notApplicable: evidence.notApplicable ?? [],

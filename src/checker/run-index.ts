@@ -5,7 +5,7 @@ import type { Span } from '../model/duration.ts';
 import type { ClientLibraryEvent } from '../model/event/client.ts';
 import type { EventBody, RunEvent } from '../model/event.ts';
 import type { FaultName, FaultTarget, HoldMode, Prediction } from '../model/fault.ts';
-import { areTogether } from '../model/fault-step.ts';
+import { areTogether, type FaultList } from '../model/fault-step.ts';
 import type { Operation } from '../model/operation.ts';
 import type { Plan, TopologyName } from '../model/plan.ts';
 import type { Draw } from '../model/target.ts';
@@ -21,6 +21,8 @@ export interface Evidence {
   readonly plan: Plan;
   /** The topology that the plan names or that the servers' answers showed. */
   readonly topology: TopologyName | 'unknown';
+  /** The list that a report stored. Without one, it follows from the plan and the events. */
+  readonly faultList?: FaultList;
   readonly events: readonly RunEvent[];
   readonly operations: readonly Operation[] | History;
   /** The ledgers, if they were read separately from the events; their events are then empty. */
@@ -127,6 +129,7 @@ export interface GeneratorStall extends HostStall {
 /** The evidence in order, with everything that several checks need from it. */
 export interface RunIndex {
   readonly plan: Plan;
+  readonly faultList: FaultList;
   readonly topology: Topology;
   readonly topologyName: Evidence['topology'];
   readonly notApplicable: readonly CheckId[];

@@ -1,6 +1,6 @@
 /** A cure of a crash or a deletion must hold whenever the master comes back. */
 import { defaultFault, type FaultRecord } from '../model/fault.ts';
-import { crashStep, stepsOf, withReturn } from '../model/fault-step.ts';
+import { crashStep, stepOfFault, stepsOf, withReturn } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import { returnTimes } from '../model/schema/names.ts';
 import { capabilitiesOf } from '../provider/capabilities.ts';
@@ -76,8 +76,8 @@ async function reviewCrash(
   const { provider } = report.environment;
   if (!capabilitiesOf[provider].has('restart-timing'))
     return { notes: [untested(`${provider} cannot time a restart; --provider embedded can`)] };
-  if (!patched.faults.crash && !stepsOf(patched.faults).some((step) => step.return))
-    return { notes: [untested('add --crash')] };
+  const killed = stepOfFault(report.faultList, crash.id);
+  if (!killed?.crash && !killed?.return) return { notes: [untested('add --crash')] };
   const notes: string[] = [];
   // A server whose start waits for the election has no earlier return.
   let earliest = 0;
@@ -87,7 +87,7 @@ async function reviewCrash(
         name: `return-${when}${attempt}`,
         purpose: `the cure with a master that restarts ${when.replace('-', ' the ')}`,
       };
-      const step = { ...crashStep, return: when };
+      const step = { ...crashStep, crash: killed.crash ?? false, return: when };
       const faults = { ...patched.faults, ...oneRound, steps: [step] };
       const trial = await run(head, { ...patched, faults });
       if (trial.report.verdict !== 'pass') return { ...requirePass(trial), failed: trial };

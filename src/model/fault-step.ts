@@ -1,7 +1,8 @@
 import type { DoseTraits } from './dose.ts';
-import { defaultFault, type FaultName } from './fault.ts';
+import { defaultFault } from './fault.ts';
 import type { Plan } from './plan.ts';
-import { isUsersCluster } from './provider-traits.ts';
+import type { TypeOf } from './schema/nodes.ts';
+import type { faultList } from './schema/plan.ts';
 import { type AimedRole, type Aims, roleOf } from './target.ts';
 
 /** One fault of a plan with all defaults filled in. Times are ms unless the name says otherwise. */
@@ -10,13 +11,17 @@ export type FaultStep = NonNullable<FaultPlan['steps']>[number];
 /** The faults of a plan. */
 export type FaultPlan = Plan['faults'];
 
-/**
- * The steps of a plan in order. A plan without steps has a single one, made from its other fields.
- */
-export function stepsOf(faults: FaultPlan): readonly [FaultStep, ...FaultStep[]] {
+/** The faults of a run, all spelled out. `topology/fault-list.ts` makes it from the plan. */
+export type FaultList = TypeOf<typeof faultList>;
+
+/** The steps as a plan has them, or as a run's list does. */
+type Steps = FaultPlan | FaultList;
+
+/** The steps in order. A plan without steps has a single one, made from its other fields. */
+export function stepsOf(faults: Steps): readonly [FaultStep, ...FaultStep[]] {
   const [first, ...others] = (faults.steps ?? []).map(withOwnHold);
   if (first) return [first, ...others];
-  const { name, target = null, hold, awayMs, graceSeconds } = faults;
+  const { name, target = null, hold, awayMs, graceSeconds } = faults as FaultPlan;
   return [
     withOwnHold({ fault: name, target, hold, awayMs, graceSeconds, pauseMs: 0, mustFail: [] }),
   ];
@@ -27,7 +32,7 @@ function withOwnHold(step: FaultStep): FaultStep {
   return step.fault === 'stall' ? { ...step, hold: 'none', awayMs: null } : step;
 }
 
-/** What `faults.crash` appends. The plan's hold, grace period and target are for its deletions. */
+/** What ends the default faults. The plan's hold, grace period and target are for its deletions. */
 export const crashStep: FaultStep = {
   fault: 'process-kill',
   target: null,
@@ -36,28 +41,8 @@ export const crashStep: FaultStep = {
   graceSeconds: null,
   pauseMs: 0,
   mustFail: [],
+  crash: true,
 };
-
-/** Whether the plan leaves the number of faults to the topology. */
-export function hasDefaultCount({ failovers, steps = [], minutes = null }: FaultPlan): boolean {
-  return failovers === null && steps.length === 0 && minutes === null;
-}
-
-/** Whether the plan has `faults.crash`, and chooses no faults that override it. */
-export function asksForCrash(faults: FaultPlan): boolean {
-  const { crash = false, name, named } = faults;
-  return crash && name === defaultFault && !named && hasDefaultCount(faults);
-}
-
-/** Whether the plan leaves its deletions to the run, which aims one at an election of Sentinels. */
-export function mayAimReturn({ faults, provider, setup }: AimingPlan): boolean {
-  const { name, named, hold } = faults;
-  if (name !== defaultFault || named || hold !== 'auto' || !hasDefaultCount(faults)) return false;
-  const mayHaveSentinels = setup.topology?.startsWith('sentinel') ?? true;
-  return mayHaveSentinels && !setup.existing && !isUsersCluster(provider.name);
-}
-
-type AimingPlan = Pick<Plan, 'faults' | 'provider' | 'setup'>;
 
 /** Whether a deletion holds its pod only so long that the server returns during the election. */
 export function isAimed(step: Pick<FaultStep, 'fault' | 'return'>): boolean {
@@ -70,39 +55,39 @@ export function withReturn(step: FaultStep, when: NonNullable<FaultStep['return'
   return { ...step, hold, awayMs: when === 'after-election' ? step.awayMs : null, return: when };
 }
 
-/** Whether a crash follows the default faults. No process can be killed on a user's cluster. */
-export function appendsCrash({ faults, provider }: Pick<Plan, 'faults' | 'provider'>): boolean {
-  return asksForCrash(faults) && !isUsersCluster(provider.name);
+/** Whether a step kills the server's process as a crash. */
+export function killsAsCrash(step: FaultStep | null): boolean {
+  return step?.crash === true && step.fault === crashStep.fault;
 }
 
-/** Whether a fault is the kill of `faults.crash`, be it appended, a step or a suite's row. */
-export function isCrash({ crash = false }: FaultPlan, name: FaultName | undefined): boolean {
-  return crash && name === crashStep.fault;
+/** Whether a step lets a lone server return to its last snapshot. A power loss has its own rule. */
+export function mayReturnToSnapshot(step: FaultStep | null, { losses }: DoseTraits): boolean {
+  return step?.crash === true && (losses === 'sudden-death' || losses === 'power');
 }
 
-/** Whether `faults.crash` lets a lone server return to its last snapshot. A power loss has its own rule. */
-export function hasSnapshotRule({ crash = false }: FaultPlan, { losses }: DoseTraits): boolean {
-  return crash && (losses === 'sudden-death' || losses === 'power');
-}
-
-/** The faults of a plan in order, without repetitions. */
-function plannedFaults(plan: Pick<Plan, 'faults' | 'provider'>): readonly FaultName[] {
-  return [...stepsOf(plan.faults), ...(appendsCrash(plan) ? [crashStep] : [])].map(
-    ({ fault }) => fault,
+/** Whether the default faults end with their crash. Such a run ends at its first failure. */
+export function endsWithCrash({ steps }: FaultList): boolean {
+  return (
+    steps.some((step) => step.byDefault && killsAsCrash(step)) && steps[0]?.fault === defaultFault
   );
 }
 
-export function testsCrash(plan: Plan): boolean {
-  return plannedFaults(plan).some((name) => isCrash(plan.faults, name));
+/** `partition, process-kill`. The default deletions count as one. */
+export function faultsText({ steps }: FaultList): string {
+  return steps
+    .filter((step, at) => !step.byDefault || step.fault !== steps[at - 1]?.fault)
+    .map(({ fault }) => fault)
+    .join(', ');
 }
 
-/** `partition, process-kill`. */
-export function faultsText(plan: Pick<Plan, 'faults' | 'provider'>): string {
-  return plannedFaults(plan).join(', ');
+/** The faults of a plan that meets exactly this list, whatever its set-up. */
+export function withList(faults: FaultPlan, list: FaultList): FaultPlan {
+  const { crash: _, defaultCrash: __, ...rest } = faults;
+  return list.repetitions === 0 ? faults : { ...rest, ...list, failovers: null };
 }
 
 /** The step for the nth fault of a run, counted from 1; the steps are taken in turn. */
-export function stepOfNumber(faults: FaultPlan, number: number): FaultStep {
+export function stepOfNumber(faults: Steps, number: number): FaultStep {
   const steps = stepsOf(faults);
   return steps[(number - 1) % steps.length] ?? steps[0];
 }
@@ -133,12 +118,9 @@ export function areTogether(faults: FaultPlan, id: string, other: string): boole
   );
 }
 
-/** The minimum number of faults that a plan asks for. */
-export function leastFaults(faults: FaultPlan, topologyNeeds: number): number {
-  const { steps = [], repetitions = 1, minutes = null, failovers, name } = faults;
-  if (name === 'none') return 0;
-  if (minutes !== null) return steps.length || 1;
-  return steps.length > 0 ? steps.length * repetitions : (failovers ?? topologyNeeds);
+/** The least number of faults of a run. */
+export function leastFaults({ steps, repetitions }: FaultList): number {
+  return steps.length * repetitions;
 }
 
 /** The id under which the nth fault of a run is recorded: `f2`, and `f2.3` for its third attempt. */
@@ -157,7 +139,7 @@ export function attemptOf(id: string): number {
 }
 
 /** The step for a fault's id; null when the id is not valid. */
-export function stepOfFault(faults: FaultPlan, id: string): FaultStep | null {
+export function stepOfFault(faults: Steps, id: string): FaultStep | null {
   const number = numberOf(id);
   return number === null ? null : stepOfNumber(faults, number);
 }

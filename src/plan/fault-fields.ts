@@ -1,6 +1,6 @@
+import { needsUnnamedFault } from '../model/default-faults.ts';
 import { defaultFault, faultClasses } from '../model/fault.ts';
 import type { FaultStep } from '../model/fault-step.ts';
-import { asksForCrash, mayAimReturn } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import { targetForms } from '../model/target.ts';
 import { choice, duration, flag, integer, listOf, paths, positive, text } from './codec/codec.ts';
@@ -12,7 +12,7 @@ import { field } from './field.ts';
 
 /** The settings of a step that differ from their defaults. */
 function givenOf(step: FaultStep): StepValues {
-  const { target: aim, awayMs, graceSeconds, ...always } = step;
+  const { target: aim, awayMs, graceSeconds, byDefault: _, ...always } = step;
   return {
     ...always,
     ...(aim === null ? {} : { target: aim }),
@@ -30,12 +30,12 @@ export const faultFields = {
     codec: faultName,
     defaultText: defaultFault,
     description: `the fault to inject (${defaultFault}: the master of the key hits)`,
-    // A plan file that spelled the default out would accept the loss of an existing set-up's data,
+    // A plan file that spelled the default out would lift a guard of an existing set-up,
     // and would override the crash and the aimed return.
     of(plan) {
       const { faults, setup } = plan;
       const isGuarded = setup.existing && faults.name === defaultFault && !faults.named;
-      return isGuarded || asksForCrash(faults) || mayAimReturn(plan) ? null : faults.name;
+      return isGuarded || needsUnnamedFault(plan) ? null : faults.name;
     },
   }),
   hold: field({
@@ -236,9 +236,9 @@ export const faultFields = {
     flag: 'crash',
     placeholder: null,
     codec: flag(),
-    defaultText: 'false',
+    defaultText: 'the default faults end with a crash',
     description:
-      'after the default faults, kill the master once, so that it cannot save or hand over',
+      'end the default faults by killing the master, so that it cannot save or hand over; true also lets a lone server return from a named kill to its last snapshot',
     of: (plan) => plan.faults.crash ?? null,
   }),
   keepGoing: field({

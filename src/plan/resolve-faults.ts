@@ -1,5 +1,6 @@
 /** Resolves and checks the faults of a plan. */
 import { clientFaults } from '../model/client/client-faults.ts';
+import { needsUnnamedFault } from '../model/default-faults.ts';
 import { parseStrength } from '../model/dose.ts';
 import {
   defaultFault,
@@ -8,13 +9,7 @@ import {
   faultClasses,
   faultNames,
 } from '../model/fault.ts';
-import {
-  asksForCrash,
-  crashStep,
-  type FaultStep,
-  mayAimReturn,
-  withReturn,
-} from '../model/fault-step.ts';
+import { crashStep, type FaultStep, withReturn } from '../model/fault-step.ts';
 import type { Plan, ProviderName, TopologyName } from '../model/plan.ts';
 import { isUsersCluster } from '../model/provider-traits.ts';
 import { roleOf, type TargetSpec, targetText } from '../model/target.ts';
@@ -56,7 +51,8 @@ export function faultsOf(
     ...(values.restore && { restore: values.restore }),
     ...(existing && namesDefaultFault(values) && { named: true }),
     attempts: values.attempts ?? (existing ? 1 : 3),
-    ...(values.crash && { crash: true }),
+    ...(values.crash !== undefined && { crash: values.crash }),
+    ...(!madeSteps && crashesByDefault(values) && { defaultCrash: true }),
     keepGoing: values.keepGoing ?? false,
     assertOnly,
     claims: values.claims ?? (shipped ? shippedClaims(values.topology) : ['one-pod']),
@@ -65,11 +61,21 @@ export function faultsOf(
 
 export function withNamedFault(made: Plan, values: PlanValues): Plan {
   // Naming a fault overrides the crash and the aimed return, even if that fault is the default.
-  const isNamed = values.fault !== undefined && (asksForCrash(made.faults) || mayAimReturn(made));
+  const isNamed = values.fault !== undefined && needsUnnamedFault(made);
   return isNamed ? { ...made, faults: { ...made.faults, named: true } } : made;
 }
 
-/** On an existing set-up, naming a fault accepts what it does to the data. */
+/**
+ * Whether the plan chooses no fault and says nothing of the crash. One that expects a failure gets
+ * no crash, whose failure could stand in for the expected one.
+ */
+function crashesByDefault(values: PlanValues): boolean {
+  const { crash, fault, steps, failovers, minutes, assertOnly, mustFail = [] } = values;
+  const isOpen = (crash ?? fault ?? steps?.[0] ?? failovers ?? minutes) === undefined;
+  return isOpen && !assertOnly && mustFail.length === 0;
+}
+
+/** On an existing set-up, naming the deletion accepts that a pod with a failing disk stays down. */
 function namesDefaultFault({ fault, beside, steps = [] }: PlanValues): boolean {
   return [fault, beside, ...steps.map((step) => step.fault)].includes(defaultFault);
 }
@@ -83,10 +89,14 @@ function stepsMade(
   if (beside !== undefined) return [{ fault }, { fault: beside }];
   if (!needsClientFaults(values)) return null;
   const { crash, failovers, minutes } = values;
-  const crashes = crash && (failovers ?? minutes) === undefined && !isUsersCluster(provider);
-  return [...clientFaults(provider), ...(crashes ? [crashStep.fault] : [])].map((one) => ({
-    fault: one,
-  }));
+  const crashes =
+    (crash ?? crashesByDefault(values)) &&
+    (failovers ?? minutes) === undefined &&
+    !isUsersCluster(provider);
+  return [
+    ...clientFaults(provider).map((one) => ({ fault: one })),
+    ...(crashes ? [{ fault: crashStep.fault, crash: true }] : []),
+  ];
 }
 
 /** For settings that a step leaves out, the plan's general ones apply. */
@@ -105,6 +115,7 @@ function stepOf(step: StepValues, values: PlanValues): FaultStep {
     mustFail: step.mustFail ?? [],
     ...(step.overlap || step.when ? { overlap: true } : {}),
     ...(step.when && { when: step.when }),
+    ...(step.crash && { crash: true }),
   };
   return made.fault === defaultFault && step.return ? withReturn(made, step.return) : made;
 }

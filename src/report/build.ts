@@ -26,6 +26,7 @@ export function buildReport(input: ReportInput): Report {
     run: input.run,
     environment: input.environment,
     plan,
+    faultList: evaluation.faultList,
     verdict: evaluation.verdict,
     reasons: evaluation.reasons,
     checks: evaluation.findings,

@@ -8,10 +8,11 @@ import { toolVersion } from '../platform/tool-version.ts';
 import { earlierFolder } from './folder-claim.ts';
 import { judgeAgain } from './judge-stored.ts';
 import { isOfEarlierRelease, migrateReport } from './migrate.ts';
+import { withFaultList } from './old-fault-list.ts';
 import { historyPath } from './stored-evidence.ts';
 
 /**
- * report.json as it was written.
+ * report.json as it was written, with its list of faults.
  * @throws UsageError when there is no report that this version can read
  */
 export function readStoredReport(reportDir: string): Report {
@@ -24,7 +25,7 @@ export function readStoredReport(reportDir: string): Report {
   }
   const isReport = report?.schemaVersion === 1 && report.plan && report.environment && report.run;
   if (!isReport) throw new UsageError(`${path} is not a report that this version can check`);
-  return report;
+  return withFaultList(report);
 }
 
 /**

@@ -10,6 +10,7 @@ import { trendPage } from '../report/trend/trend-page.ts';
 import { type TrendRun, trendRunOf, trendRunOfMerged } from '../report/trend/trend-run.ts';
 import { trendMarkdown } from '../report/trend/trend-table.ts';
 import { migrateReport } from './migrate.ts';
+import { withFaultList } from './old-fault-list.ts';
 import { checkReportFolder, openReportFolder } from './report-folder.ts';
 import { foldersBelow, readWholeReport, refuseInputs } from './stored-reports.ts';
 
@@ -71,7 +72,7 @@ function runsOfMerge(folder: string): readonly TrendRun[] {
   const path = join(folder, 'reports.json');
   return [readJson(path)].flat().map((report) => {
     valid(path, comparedParts, report);
-    return runOf(path, migrateReport(report as Report));
+    return runOf(path, migrateReport(withFaultList(report as Report)));
   });
 }
 

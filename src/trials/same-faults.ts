@@ -1,14 +1,6 @@
 /** Whether a pass with the patch answers a run without it. */
 
-import {
-  appendsCrash,
-  crashStep,
-  type FaultPlan,
-  faultId,
-  firstAttemptOf,
-  hasDefaultCount,
-  stepsOf,
-} from '../model/fault-step.ts';
+import { firstAttemptOf, withList } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
@@ -40,22 +32,11 @@ export async function withSameFaults(
       name: `faults-of-${trial.name}`,
       purpose: 'the patched files with the very faults that failed',
     },
-    { ...patched, faults: faultsToRepeat(trial) },
+    { ...patched, faults: withList(trial.report.plan.faults, trial.report.faultList) },
   );
   if (again.report.verdict !== 'pass') return requirePass(again);
   const note = `${passed.name} met other faults than ${trial.name}, so compare the figures of ${again.name}`;
   return { ...compareRuns(trial, again), notes: [note] };
-}
-
-/** A run adds a plain delete where the servers keep no data, so a patch that cures this needs it as a step. */
-function faultsToRepeat({ report: { plan, faults } }: Named): FaultPlan {
-  const [own] = stepsOf(plan.faults);
-  const holdOf = (number: number) =>
-    faults.find(({ id, name }) => id === faultId(number) && name === own.fault)?.hold;
-  const wasAdded = hasDefaultCount(plan.faults) && holdOf(1) === 'auto' && holdOf(2) === 'none';
-  if (!wasAdded) return plan.faults;
-  const crash = appendsCrash(plan) ? [crashStep] : [];
-  return { ...plan.faults, steps: [own, { ...own, hold: 'none' }, ...crash] };
 }
 
 /** A patch must not pass by meeting a milder fault, or by taking something out of the checks' sight. */

@@ -131,8 +131,9 @@ export async function readChange(
   };
   if (!differs('inputs') || !differs('effects')) {
     // A change that only turns the confinement off would repeat the base's own confined run.
-    const asRun = file && { ...file.values, ...(old.file?.values.confine && { confine: true }) };
-    const whyRun = isDeepStrictEqual(old.file?.values ?? null, asRun)
+    const confine = old.file?.values.confine !== false || file?.values.confine !== false;
+    const was = old.file && { ...old.file.values, confine: old.file.values.confine !== false };
+    const whyRun = isDeepStrictEqual(was ?? null, file && { ...file.values, confine })
       ? await doubtAbout(inputs)
       : `the plan ${planPath} ${old.file === null ? 'is new' : 'changes'}`;
     const why = 'the set-up is the same as in the base';

@@ -1,10 +1,12 @@
-import { testsCrash } from '../../model/fault-step.ts';
+import { killsAsCrash } from '../../model/fault-step.ts';
 import type { AssertPlan, Plan } from '../../model/plan.ts';
+import { topologyOf } from '../../topology/catalogue.ts';
+import { faultListOf } from '../../topology/fault-list.ts';
 
 export const strictestFirst = ['strict', 'window', 'any'];
 
 export const unconfinedText =
-  'this change weakens the plan: without provider.confine, the pods of later tests can reach production. Its own runs stay confined, as the base is. If the set-up needs the network, first merge a change that only turns the field off, which needs no run';
+  'this change weakens the plan: with provider.confine: false, the pods of later tests can reach production. Its own runs stay confined, as the base is. If the set-up needs the network, first merge a change that only turns the field off, which needs no run';
 
 /** How a pull request loosens the assertions by which it is judged, one clause each. */
 export function weakenedAssertions(old: AssertPlan, next: AssertPlan): readonly string[] {
@@ -31,8 +33,10 @@ export function weakenedAssertions(old: AssertPlan, next: AssertPlan): readonly 
 }
 
 export function weakenedFaults(old: Plan, next: Plan): readonly string[] {
-  if (old.faults.crash && !next.faults.crash) return ['faults.crash is turned off'];
-  return testsCrash(old) && !testsCrash(next) ? ['the crash of faults.crash no longer runs'] : [];
+  const crashes = (plan: Plan) =>
+    faultListOf(plan, topologyOf('unknown'), []).steps.some(killsAsCrash);
+  if (!crashes(old) || crashes(next)) return [];
+  return [next.faults.crash === false ? 'faults.crash is turned off' : 'the crash no longer runs'];
 }
 
 /** Only a run knows a default limit, so a limit that replaces it may be higher. */

@@ -37,7 +37,9 @@ const editableIds = [...sourceIds, ...neutralIds];
 
 export function judgingSettings(base: PlanSource, edited: PlanSource): PlanSource {
   const isEditable = (id: PlanFieldId): boolean =>
-    id === 'confine' ? edited.values.confine === true : editableIds.includes(id);
+    id === 'confine'
+      ? edited.values.confine === true || base.values.confine === false
+      : editableIds.includes(id);
   const chosen = <Part extends keyof PlanSource>(part: Part) =>
     Object.fromEntries(
       planFieldIds
@@ -70,9 +72,12 @@ export function scriptObjections(scripts: readonly string[]): readonly CureObjec
 }
 
 const isStricter: Partial<Record<PlanFieldId, (old: PlanValues, now: PlanValues) => boolean>> = {
-  confine: (old, now) => now.confine === true || !old.confine,
+  confine: (old, now) => now.confine !== false || old.confine === false,
   // Beside chosen faults the field adds none, and lets a lone server lose more.
-  crash: (old, now) => (now.crash ? !(now.fault ?? now.steps ?? now.beside) : !old.crash),
+  crash: (old, now) =>
+    now.crash
+      ? !(now.fault ?? now.steps ?? now.beside)
+      : now.crash !== false || old.crash === false,
   loss: (old, now) =>
     strictestFirst.indexOf(now.loss ?? 'window') <= strictestFirst.indexOf(old.loss ?? 'window'),
   outageBudgetMs: (old, now) => Number(now.outageBudgetMs) < Number(old.outageBudgetMs),

@@ -46,7 +46,7 @@ function budgetAdvice({ stage, report }: ChangeRun): readonly UnblockingAdvice[]
 function crashAdvice({ report }: ChangeRun): readonly UnblockingAdvice[] {
   if (report.verdict !== 'fail' || !failsOnlyInCrash(report)) return [];
   const text =
-    'Only the crash fails. If the base fails it too, set faults.crash: false in the plan, or drop the flag or input crash, until that is cured. The warning about the weaker plan blocks nothing.';
+    'Only the crash fails. If the base fails it too, set faults.crash: false in the plan until that is cured. The warning about the weaker plan blocks nothing.';
   return [{ text }];
 }
 
@@ -78,7 +78,10 @@ export function gateRun(run: ChangeRun, failure: unknown, context: ChangeContext
   // Even a tolerated inconclusive run must end the check here, or the next run would connect again.
   if (outsideMasters) {
     const reason = `the set-up connected to ${outsideMasters.join(', ')}, outside the test cluster`;
-    return { reason, waysThrough: [{ text: 'Set provider.confine in the plan.' }] };
+    return {
+      reason,
+      waysThrough: [{ text: 'Confine the pods: run on kind, without provider.confine: false.' }],
+    };
   }
   if (verdict !== 'pass' && isBlocking(verdict, context)) {
     const outcome = `the test of ${subjects[run.stage]} ${outcomes[verdict]}`;

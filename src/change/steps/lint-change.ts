@@ -55,12 +55,7 @@ export async function lintChange(
   const alsoSaidBy: Readonly<Record<string, readonly string[]>> = saidBy;
   for (const { id } of ofBase)
     for (const same of [id, ...(alsoSaidBy[id] ?? [])]) state.warningsOfBase.add(same);
-  // A plan without faults.crash keeps its result under fail-on: warning.
-  const noted = result.findings.filter(({ id }) => id === safeguardRule.id && !plan.faults.crash);
-  for (const { message } of noted)
-    state.notes.push({ level: 'notice', title: 'safeguard removed', text: message });
   const findings = result.findings
-    .filter((one) => !noted.includes(one))
     // Without a run, only what the change breaks in the workloads that are left out counts.
     .filter((one) => whyRun !== null || (one.isNew ?? isHarm(one)))
     .map((one) => ({

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../model/errors.ts';
-import { testsCrash } from '../../model/fault-step.ts';
+import { killsAsCrash, withList } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
@@ -53,8 +53,8 @@ export async function withoutOldDefects(
   }
   const head = { name: 'base', purpose: 'the base, to see whether it fails too' };
   const base = await withBasePlan(context, (own) =>
-    // The change that turns the crash on has not caused what the crash finds.
-    runs.run(head, plan.faults.crash ? { ...own, faults: { ...own.faults, crash: true } } : own),
+    // A change that adds a fault has not caused what that fault finds.
+    runs.run(head, { ...own, faults: withList(own.faults, report.faultList) }),
   ).catch((error: unknown) => {
     if (error instanceof UsageError) return null;
     throw error;
@@ -80,7 +80,7 @@ export async function withoutOldDefects(
   });
   const excused = reviewed(report, review, state, 'the fresh install');
   if (isOfCrash) state.oldFailures = [];
-  if (testsCrash(plan) && !hasCrashed(report))
+  if (report.faultList.steps.some(killsAsCrash) && !hasCrashed(report))
     state.notTested('a crash, because the old failure ended the run; faults.keepGoing runs it');
   return excused;
 }

@@ -126,7 +126,7 @@ export function appConsumersFinding(
     return finding('inconclusive', `${gone[0].text}; ${mayHaveLeft(gone[0])}`, lines, absent);
   }
   if (absent[0]?.stage === 'held') {
-    const { awayMs } = stepOfFault(run.plan.faults, fault.id) ?? run.plan.faults;
+    const { awayMs } = stepOfFault(run.faultList, fault.id) ?? run.plan.faults;
     const text = `${absent[0].text}; perhaps only the release let it resume, so run again ${awayMs === null ? '' : 'without --away, or '}with a longer --green-within`;
     return finding('inconclusive', text, lines, absent);
   }

@@ -19,7 +19,7 @@ export function masterReturn(
   target: FaultTarget,
   moments: Moments,
 ): MasterReturn | null {
-  const { events, timing, plan } = run;
+  const { events, timing, faultList } = run;
   const isDeletion = fault.name === defaultFault;
   // A Redis Cluster's master takes no writes until its peers have answered.
   const isRaced = isDeletion
@@ -28,7 +28,7 @@ export function masterReturn(
   if (!isRaced || target.role !== 'master' || !timing.promotion) return null;
   const back = firstAnswer(events, fault, target);
   if (!back) return null;
-  const planned = fault.return ?? stepOfFault(plan.faults, fault.id)?.return;
+  const planned = fault.return ?? stepOfFault(faultList, fault.id)?.return;
   const asMaster = back.view.server?.replication.role === 'master';
   const returned = {
     when: stageAt(back.atUs, moments),

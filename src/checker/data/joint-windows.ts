@@ -21,7 +21,7 @@ interface Term extends Span {
 }
 
 /** What the oracle reads of a run. */
-type Run = Pick<RunIndex, 'plan' | 'events' | 'faults'>;
+type Run = Pick<RunIndex, 'faultList' | 'plan' | 'events' | 'faults'>;
 
 /**
  * The loss windows of a joint group: until the recovery, each master may lose the writes that no
@@ -38,7 +38,7 @@ export function jointTerms(
 
 /** Replicas that have restarted and are ready again must have all that the master wrote meanwhile. */
 function riskBeginsUs(run: Run, first: IndexedFault): number {
-  const waves = wavesOf(concurrentFaults(run, first), ({ id }) => stepOfFault(run.plan.faults, id));
+  const waves = wavesOf(concurrentFaults(run, first), ({ id }) => stepOfFault(run.faultList, id));
   const restartsReplicas = (fault: IndexedFault): boolean =>
     traitsOf(fault).ends !== 'never' && fault.targets.every(({ role }) => role === 'slave');
   return (waves.find((wave) => !wave.every(restartsReplicas))?.[0] ?? first).beginUs;
@@ -117,7 +117,7 @@ function isCopyLeft(
   group: readonly IndexedFault[],
   uids: readonly string[],
 ): Replicated['copied'] {
-  const waves = wavesOf(group, ({ id }) => stepOfFault(run.plan.faults, id)).map((wave) => {
+  const waves = wavesOf(group, ({ id }) => stepOfFault(run.faultList, id)).map((wave) => {
     const kept = uids.map((uid) => outlives(run, wave, (target) => target.uid === uid));
     return kept.includes('yes') ? 'yes' : kept.includes('unknown') ? 'unknown' : 'no';
   });

@@ -1,7 +1,7 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText } from '../../model/duration.ts';
+import { stepOfNumber } from '../../model/fault-step.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { faultSequence } from '../../topology/plain-delete.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { stalledDuring } from './host-stalls.ts';
 
@@ -88,13 +88,13 @@ export function landedFinding(run: RunIndex, fault: IndexedFault): Finding {
 }
 
 /** `fault-landed` for each step of the plan that the run could not inject. */
-export function notInjectedFindings({ plan, topology, events }: RunIndex): readonly Finding[] {
+export function notInjectedFindings({ faultList, events }: RunIndex): readonly Finding[] {
   return ofKind(events, 'not-injected').map(({ number, reason }) => ({
     id: 'fault-landed',
     verdict: 'inconclusive',
     doubt: 'unobserved',
     expected: 'every fault of the plan is injected',
-    observed: `fault f${number} (${faultSequence(plan, topology, events).stepOf(number).fault}) was not injected: ${reason}`,
+    observed: `fault f${number} (${stepOfNumber(faultList, number).fault}) was not injected: ${reason}`,
     evidence: [],
   }));
 }

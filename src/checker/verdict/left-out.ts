@@ -1,7 +1,7 @@
 import { defaultFault, type HoldMode } from '../../model/fault.ts';
-import { type FaultPlan, isAimed } from '../../model/fault-step.ts';
+import { type FaultPlan, isAimed, leastFaults, stepOfNumber } from '../../model/fault-step.ts';
 import { quantity } from '../../model/text/quantity.ts';
-import { faultSequence } from '../../topology/plain-delete.ts';
+import { expandFaults, listFacts } from '../../topology/fault-list.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 export function leftOutText(done: number, planned: number): string {
@@ -29,13 +29,12 @@ function droppedDefaults({
   const { name, named, fromBase, steps = [], failovers, minutes = null, hold } = plan.faults;
   if (name !== defaultFault || named || fromBase || steps.length > 0) return null;
   const holdsOf = (faults: FaultPlan): readonly Deletion[] => {
-    const { length, stepOf } = faultSequence(
+    const list = expandFaults(
       { ...plan, faults: { ...faults, crash: false } },
-      topology,
-      events,
+      listFacts(topology, events),
     );
-    return Array.from({ length }, (_, at) => stepOf(at + 1)).map((step) =>
-      isAimed(step) ? 'aimed' : step.hold,
+    return Array.from({ length: leastFaults(list) }, (_, at) => stepOfNumber(list, at + 1)).map(
+      (step) => (isAimed(step) ? 'aimed' : step.hold),
     );
   };
   const usual = holdsOf({ ...plan.faults, failovers: null, minutes: null, hold: 'auto' });

@@ -1,6 +1,6 @@
+import { leastFaults } from '../../model/fault-step.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
-import { faultSequence } from '../../topology/plain-delete.ts';
 import { compose, reasonsOf } from '../compose.ts';
 import { wantsFailure } from '../expected-failure.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
@@ -62,7 +62,7 @@ export function leftovers(run: RunIndex): readonly string[] {
 function decideBySetup(run: RunIndex, findings: readonly Finding[], injected: number): RunVerdict {
   const reasons = reasonsOf(findings);
   const verdict = compose(findings);
-  const wanted = faultSequence(run.plan, run.topology, run.events).length;
+  const wanted = leastFaults(run.faultList);
   // If the plan expects a failure, it may come before the first fault.
   const ended = wantsFailure(run.plan) && ofKind(run.events, 'broken').length > 0;
   if (verdict !== 'pass' || injected >= wanted || ended) return { verdict, reasons };

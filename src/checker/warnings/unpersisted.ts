@@ -4,7 +4,7 @@ import { findFault, traitsOf } from '../../fault/catalogue.ts';
 import { defaultFault, masteredShard, masteredShards } from '../../model/fault.ts';
 import { isShipped } from '../../model/plan.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { losesDataOnRestart } from '../../topology/plain-delete.ts';
+import { losesDataOnRestart } from '../../topology/fault-list.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { faultsThatPassed } from './detectors.ts';
 import type { Occurrence } from './warning.ts';
@@ -63,18 +63,5 @@ export function unpersistedMasters(
   run: RunIndex,
   findings: readonly Finding[],
 ): readonly Occurrence[] {
-  const further = run.plan.faults.crash ? replicatedDeletes(run) : [];
-  return risksIn(run, [...heldFailovers(run, findings), ...further]);
-}
-
-/** Without `faults.crash`, the further risks are a note, so that `fail-on: warning` keeps its result. */
-export function withUnpersistedNote(
-  run: RunIndex,
-  findings: readonly Finding[],
-): readonly Finding[] {
-  const [risk] = risksIn(run, replicatedDeletes(run));
-  if (!risk || unpersistedMasters(run, findings).length > 0) return findings;
-  const kept = findings.findLast(({ id, verdict }) => id === 'data-kept' && verdict === 'pass');
-  const note = [kept?.note, risk.message].filter(Boolean).join('. ');
-  return findings.map((one) => (one === kept ? { ...one, note } : one));
+  return risksIn(run, [...heldFailovers(run, findings), ...replicatedDeletes(run)]);
 }

@@ -127,6 +127,18 @@ const step = object('One fault of several', {
   mustFail: list(oneOf(checkIds, 'Check'), 'Checks that must fail after it'),
   overlap: optional(flag('Whether it began while the step before it was in force')),
   when: optional(oneOf(triggers, 'The state of the steps before it for which it waited')),
+  crash: optional(
+    flag('Whether it counts as a crash, after which a lone server may return to its last snapshot'),
+  ),
+  byDefault: optional(
+    flag('True when the run chose it, and so may adapt its hold or leave it out after a failure'),
+  ),
+});
+
+export const faultList = object('The faults that the plan stands for on this set-up', {
+  steps: list(step, 'The faults, done in turn'),
+  repetitions: count('How often at least the steps are done, number'),
+  minutes: orNull(number('How long they are repeated, min')),
 });
 
 const client = object('A client library under load', {
@@ -264,7 +276,10 @@ export const plan = object('The plan as carried out', {
       flag('Whether the user asked for master-delete by name, where that changes the run'),
     ),
     attempts: optional(count('Most attempts at an undecided fault, number; absent: 1')),
-    crash: optional(flag('Whether the plan asks for a crash after the default faults')),
+    crash: optional(
+      flag('What the user wrote: true makes every sudden death a crash; false adds none'),
+    ),
+    defaultCrash: optional(flag('True when the default faults end with a crash that nobody wrote')),
     keepGoing: optional(flag('Whether faults go on after a contradiction')),
   }),
   load: object('The load', {

@@ -22,7 +22,7 @@ import {
   text,
 } from './nodes.ts';
 import { notJudged } from './not-judged.ts';
-import { plan } from './plan.ts';
+import { faultList, plan } from './plan.ts';
 import { probeResult } from './probe-results.ts';
 import { projection } from './projection.ts';
 import { routeResult } from './route-results.ts';
@@ -307,6 +307,7 @@ export const report = object(
     schemaVersion: constant(1, 'Version of this format'),
     ...compared,
     plan,
+    faultList: migrated(faultList),
     data: optional(data),
     clients: optional(list(client, 'The client libraries; left out when none ran')),
     eventLines: optional(eventLineResults),

@@ -23,6 +23,7 @@ export interface StepValues {
   readonly pauseMs?: number;
   readonly overlap?: boolean;
   readonly when?: (typeof triggers)[number];
+  readonly crash?: boolean;
   readonly mustFail?: readonly CheckId[];
 }
 
@@ -93,6 +94,12 @@ export function steps(): Codec<readonly StepValues[]> {
         key: 'when',
         codec: choice(triggers),
         description: 'The state of the steps before it for which it waits; it implies overlap',
+      },
+      crash: {
+        key: 'crash',
+        codec: flag(),
+        description: 'Whether a lone server may return from this sudden death to its last snapshot',
+        idle: false,
       },
       mustFail: {
         key: 'mustFail',

@@ -1,6 +1,6 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
-import { hasSnapshotRule } from '../../model/fault-step.ts';
+import { mayReturnToSnapshot, stepOfFault } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { lostWrites } from '../compare/figures.ts';
 import { allowedJobLoss, findingOfLoss } from './losses.ts';
@@ -22,13 +22,15 @@ export function writesLost(report: Report): Rpo {
 }
 
 /** Adds what the worst power loss or crash cost, and what the settings promised. */
-function withPromise({ faults, plan }: Report, answer: Rpo): Rpo {
+function withPromise({ faults, faultList }: Report, answer: Rpo): Rpo {
   const [worst] = faults
-    .flatMap(({ rpo, mode, name }) => (rpo ? { ...rpo, mode, name } : []))
+    .flatMap(({ id, rpo, mode, name }) => (rpo ? { ...rpo, id, mode, name } : []))
     .sort((a, b) => (b.measuredMs ?? 0) - (a.measuredMs ?? 0));
   if (!worst) return answer;
-  const { measuredMs, promise, mode, name } = worst;
-  const what = hasSnapshotRule(plan.faults, traitsOf({ name })) ? 'crash' : 'power loss';
+  const { measuredMs, promise, id, mode, name } = worst;
+  const what = mayReturnToSnapshot(stepOfFault(faultList, id), traitsOf({ name }))
+    ? 'crash'
+    : 'power loss';
   const clauses = [
     answer.more,
     ...(measuredMs ? [`the ${what} cost ${formatMs(measuredMs)} of writes`] : []),

@@ -1,7 +1,7 @@
 /** How two runs differ in what they asked, and in their conditions. */
 import { probeTargetText } from '../../model/application/probes/probe.ts';
 import { formatMs } from '../../model/duration.ts';
-import { faultsText, stepsOf } from '../../model/fault-step.ts';
+import { endsWithCrash, faultsText, stepOfFault, stepsOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { formatBytes } from '../../model/size.ts';
 import { hideSecretsOfUrls } from '../../model/text/hidden-values.ts';
@@ -10,9 +10,28 @@ import { topologyOf } from '../../topology/catalogue.ts';
 /** Why two reports cannot be compared; null when they can. */
 export function incomparable(base: Report, head: Report): string | null {
   const other = planDifferences(base, head);
-  return other.length === 0
-    ? null
-    : other.map(([name, was, is]) => `${name} is ${was} there and ${is} here`).join(', ');
+  if (other.length === 0) return null;
+  const texts = other.map(([name, was, is]) => `${name} is ${was} there and ${is} here`);
+  return [texts.join(', '), ...differingDefaults(base, head)].join('; ');
+}
+
+/** The defaults that only one of two runs had, each with its way out. */
+export function differingDefaults(base: Report, head: Report): readonly string[] {
+  const [was, is] = [confinementText(base), confinementText(head)];
+  return [
+    ...(endsWithCrash(base.faultList) === endsWithCrash(head.faultList) ? [] : [crashDefault]),
+    ...(was && is && was !== is ? [confinementDefault] : []),
+  ];
+}
+
+const crashDefault = 'the default faults end with a crash unless faults.crash is false';
+const confinementDefault = 'pods on kind are confined unless provider.confine is false';
+
+/** What the run on kind did, whatever its plan says; null elsewhere, and if it ended too early. */
+export function confinementText({ environment, confinement, verdict }: Report): string | null {
+  if (environment.provider !== 'kind') return null;
+  if (confinement) return 'on';
+  return verdict === 'error' ? null : 'off';
 }
 
 /** Something in which two runs differ, with its value in each. */
@@ -21,11 +40,13 @@ export type Difference = readonly [name: string, was: string | number, is: strin
 /** How the questions that two runs asked differ. */
 export function planDifferences(base: Report, head: Report): readonly Difference[] {
   const isSameCount = base.plan.faults.failovers === head.plan.faults.failovers;
+  const confinements = [base, head].map(confinementText);
   const said = (report: Report) => {
     const { faults, load } = report.plan;
     return {
       topology: report.environment.topology,
-      fault: faultsText(report.plan),
+      fault: faultsText(report.faultList),
+      confinement: (confinements.includes(null) ? null : confinementText(report)) ?? '',
       hold: faults.hold,
       failovers: isSameCount ? '' : failoversText(report),
       repetitions: String(faults.repetitions ?? 1),
@@ -47,12 +68,12 @@ function failoversText(report: Report): string {
 }
 
 /** Only the default adds a plain delete to the held ones. */
-export function hasPlainDelete({ plan, faults }: Report): boolean {
-  const { failovers, hold, steps, name } = plan.faults;
-  return (
-    failovers === null &&
-    !steps?.length &&
-    faults.some((fault) => fault.name === name && fault.hold !== hold)
+export function hasPlainDelete({ plan, faultList, faults }: Report): boolean {
+  return faults.some(
+    ({ id, name, hold }) =>
+      stepOfFault(faultList, id)?.byDefault &&
+      name === plan.faults.name &&
+      hold !== plan.faults.hold,
   );
 }
 

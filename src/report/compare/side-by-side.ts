@@ -113,7 +113,7 @@ export function sideBySide(base: Runs, head: Report): SideBySide {
       { label: 'verdict', cells: verdicts },
       row('topology', (runs) => listed(runs.map(({ environment }) => environment.topology))),
       row('server version', (runs) => listed(runs.map(({ environment }) => environment.redis))),
-      row('faults', (runs) => `${faultCount(runs)} (${faultsText(runs[0].plan)})`),
+      row('faults', (runs) => `${faultCount(runs)} (${faultsText(runs[0].faultList)})`),
       ...figuresOf(head).flatMap(({ id, unit }) => {
         const [was, is] = both((runs) => worstFigure(runs, id));
         // Probes have rows with both bounds, below.

@@ -171,7 +171,7 @@ function reasonsOf(reports: readonly Report[]): readonly string[] {
 }
 
 function runOf(report: Report): MergedRun {
-  const { run, verdict, environment, plan, operations } = report;
+  const { run, verdict, environment, faultList, operations } = report;
   const rto = outageDecided(report.checks) ? rtoOf(report) : null;
   return {
     id: run.id,
@@ -180,7 +180,7 @@ function runOf(report: Report): MergedRun {
     verdict,
     provider: environment.provider,
     redis: environment.redis,
-    fault: faultsText(plan),
+    fault: faultsText(faultList),
     ...(report.data && { dataBytes: report.data.bytes }),
     longestOutageMs: operations.longestOutageMs,
     ...(rto && { rto }),

@@ -1,8 +1,12 @@
-/** What a result says of `faults.crash`: each fault, the one that failed, and a crash that never ran. */
+/** What a result says of the crash: each fault, the one that failed, and a crash that never ran. */
 import { traitsOf } from '../../fault/catalogue.ts';
 import { defaultFault, type FaultRecord } from '../../model/fault.ts';
-import { appendsCrash, hasSnapshotRule, isCrash, testsCrash } from '../../model/fault-step.ts';
-import { isShipped } from '../../model/plan.ts';
+import {
+  endsWithCrash,
+  killsAsCrash,
+  mayReturnToSnapshot,
+  stepOfFault,
+} from '../../model/fault-step.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import type { Report } from '../../model/report.ts';
 import { lostWrites } from '../compare/figures.ts';
@@ -11,8 +15,9 @@ import { outcomeName } from './fault-text.ts';
 /** A longer campaign is summed up by its statistics. */
 const maxListedFaults = 12;
 
-function listedFaults({ plan, faults }: Report): readonly FaultRecord[] {
-  const isSequence = appendsCrash(plan) || (testsCrash(plan) && faults.length > 1);
+function listedFaults({ faultList, faults }: Report): readonly FaultRecord[] {
+  const isSequence =
+    endsWithCrash(faultList) || (faultList.steps.some(killsAsCrash) && faults.length > 1);
   return isSequence && faults.length <= maxListedFaults ? faults : [];
 }
 
@@ -35,17 +40,20 @@ export function failedFaultsSuffix(report: Report): string {
   return failed.length === 0 ? '' : ` (${[...new Set(failed.map(({ name }) => name))].join(', ')})`;
 }
 
-export function failsOnlyInCrash({ plan, faults }: Report): boolean {
+export function failsOnlyInCrash({ faultList, faults }: Report): boolean {
   const failed = faults.filter(({ verdict }) => verdict === 'fail');
-  return failed.length > 0 && failed.every(({ name }) => isCrash(plan.faults, name));
+  return failed.length > 0 && failed.every(({ id }) => killsAsCrash(stepOfFault(faultList, id)));
 }
 
 export function hasCrashed({ faults }: Report): boolean {
   return faults.some(({ name }) => traitsOf({ name }).losses === 'sudden-death');
 }
 
-function usedSnapshotRule({ plan, faults }: Report): boolean {
-  return faults.some(({ name, rpo }) => rpo && hasSnapshotRule(plan.faults, traitsOf({ name })));
+function usedSnapshotRule({ faultList, faults }: Report): boolean {
+  return faults.some(
+    ({ id, name, rpo }) =>
+      rpo && mayReturnToSnapshot(stepOfFault(faultList, id), traitsOf({ name })),
+  );
 }
 
 /** At most one note: why no crash was tested, or what to set after a crash that lost writes. */
@@ -67,16 +75,15 @@ function lossAdvice(report: Report): readonly string[] {
   ];
 }
 
-function whyNoCrash({ plan, verdict, faults }: Report): string | null {
-  const { crash, fromBase } = plan.faults;
+function whyNoCrash({ plan, faultList, verdict, faults }: Report): string | null {
+  const { crash, defaultCrash, fromBase } = plan.faults;
   if (faults.length === 0 || fromBase) return null;
-  if (testsCrash(plan))
+  if (faultList.steps.some(killsAsCrash))
     return ', because the run ended before it; --keep-going continues after a failure';
-  if (!crash && (verdict !== 'pass' || isShipped(plan.setup))) return null;
+  if (!(crash ?? defaultCrash)) return null;
   if (isUsersCluster(plan.provider.name))
-    return ', because no process is killed on your own cluster; test a copy with --provider kind --crash';
-  if (verdict !== 'pass') return null;
-  return crash
+    return ', because no process is killed on your own cluster; test a copy with --provider kind';
+  return verdict === 'pass'
     ? ', because the faults chosen for this run override faults.crash'
-    : '; --crash, or faults.crash: true in the plan, adds one to the default faults';
+    : null;
 }

@@ -10,6 +10,7 @@ import { timedFaults } from '../attempts.ts';
 import { causesOf } from '../causes.ts';
 import {
   conditionsOf,
+  confinementText,
   hasAimedReturn,
   hasPlainDelete,
   probeTexts,
@@ -186,7 +187,9 @@ export function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' |
   const isHoldKnown = report.faults.length > 0 || faults.failovers !== null || faults.assertOnly;
   return {
     question: {
-      fault: [faults.assertOnly ? 'none' : faultsText(plan)],
+      fault: [faults.assertOnly ? 'none' : faultsText(report.faultList)],
+      confinement:
+        environment.provider === 'kind' ? known(confinementText(report) ?? 'unknown') : [],
       hold: isHoldKnown ? [[...new Set(holds)].join(', ')] : null,
       'set-up': [setupText(report)],
       topology: known(environment.topology),

@@ -3,8 +3,14 @@ import { loadCheckerFor } from '../../checker/loads/catalogue.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { randomOfFault } from '../../fault/draw.ts';
 import { formatMs } from '../../model/duration.ts';
-import { appendsCrash, overlappingNumbers, stepOfNumber, stepsOf } from '../../model/fault-step.ts';
-import { faultSequence } from '../../topology/plain-delete.ts';
+import {
+  endsWithCrash,
+  type FaultList,
+  leastFaults,
+  overlappingNumbers,
+  stepOfNumber,
+} from '../../model/fault-step.ts';
+import { faultListOf } from '../../topology/fault-list.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
 import { askChecker, type JudgingContext } from './judge/judge.ts';
 import { leaveOutRemaining } from './leave-out.ts';
@@ -46,12 +52,14 @@ export async function campaign(
   const { plan, clock, topology, recorder } = context;
   const { faults } = plan;
   const startUs = clock.nowUs();
-  const minFaults = () => faultSequence(plan, topology, recorder.events).length;
-  const untilUs = faults.minutes == null ? startUs : startUs + faults.minutes * 60e6;
+  const list = () => faultListOf(plan, topology, recorder.events);
+  const minFaults = () => leastFaults(list());
+  const untilUs = startUs + (list().minutes ?? 0) * 60e6;
+  const hasCrash = endsWithCrash(list());
   const nextNumber = (number: number) => number + 1 + overlappingNumbers(faults, number).length;
-  const keepsGoing = faults.keepGoing || (appendsCrash(plan) && wantsFailure(plan));
+  const keepsGoing = faults.keepGoing || (hasCrash && wantsFailure(plan));
   const endingViolation = async (): Promise<string | null> => {
-    const violation = keepsGoing || mayLoseWrites(context) ? null : contradiction();
+    const violation = keepsGoing || mayLoseWrites(context, list()) ? null : contradiction();
     return violation === null || (await askChecker(context, 'stallReplacedMaster'))
       ? null
       : violation;
@@ -61,12 +69,10 @@ export async function campaign(
     number <= minFaults() || clock.nowUs() < untilUs;
     number = nextNumber(number)
   ) {
-    // A crash that is left out has its own note.
-    if (await leaveOutRemaining(context, number - 1, minFaults() - Number(appendsCrash(plan))))
-      return;
+    if (await leaveOutRemaining(context, number - 1, list())) return;
     const violation = number > 1 ? await endingViolation() : null;
     if (violation !== null) return end(context, `no more faults after ${number - 1}: ${violation}`);
-    if (number > 1 && appendsCrash(plan) && !keepsGoing && (await hasFailed?.()))
+    if (number > 1 && hasCrash && !keepsGoing && (await hasFailed?.()))
       return end(context, `no more faults after ${number - 1}: a check has failed`);
     await pause(context, number);
     try {
@@ -90,12 +96,14 @@ function end({ recorder, progress }: CampaignContext, text: string): void {
 }
 
 /** Whether a planned fault may lose acknowledged writes, so that a counter may repeat a value. */
-function mayLoseWrites({ plan, setup, recorder }: CampaignContext): boolean {
+function mayLoseWrites({ plan, setup, recorder }: CampaignContext, list: FaultList): boolean {
+  // The default crash comes last, so it explains no repeated value before it.
+  const earlier = endsWithCrash(list) ? list.steps.slice(0, -1) : list.steps;
   return (
     plan.assert.loss === 'any' ||
     plan.assert.restoreLossMs !== undefined ||
     !loadCheckerFor(setup.app, plan).keepsLedger ||
-    stepsOf(plan.faults).some(({ fault }) => traitsOf({ name: fault }).losses !== 'none') ||
+    earlier.some(({ fault }) => traitsOf({ name: fault }).losses !== 'none') ||
     recorder.events.some(
       (event) =>
         event.kind === 'fault' && (event.traits?.joint || traitsOf(event).losses !== 'none'),

@@ -1,7 +1,6 @@
 import { wantsFailure } from '../../checker/expected-failure.ts';
 import { leftOutText } from '../../checker/verdict/left-out.ts';
-import { hasDefaultCount } from '../../model/fault-step.ts';
-import type { Plan } from '../../model/plan.ts';
+import { endsWithCrash, type FaultList } from '../../model/fault-step.ts';
 import type { RunContext } from '../context.ts';
 import { askChecker, type JudgingContext } from './judge/judge.ts';
 
@@ -15,17 +14,14 @@ export type LeaveOutContext = JudgingContext & Pick<RunContext, 'progress'>;
 export async function leaveOutRemaining(
   context: LeaveOutContext,
   done: number,
-  planned: number,
+  list: FaultList,
 ): Promise<boolean> {
   const { plan, recorder, progress } = context;
-  if (done === 0 || done >= planned || !hasDefaultFailovers(plan)) return false;
+  // A crash that is left out has its own note.
+  const planned = list.steps.filter((step) => step.byDefault).length - Number(endsWithCrash(list));
+  if (done === 0 || done >= planned || plan.faults.keepGoing || wantsFailure(plan)) return false;
   if (!(await askChecker(context, 'hasFailedForGood'))) return false;
   recorder.record({ kind: 'left-out', done, planned });
   progress.say(leftOutText(done, planned), 'detail');
   return true;
-}
-
-/** Whether the number of faults is the topology's own, and nothing asks for all of them. */
-function hasDefaultFailovers(plan: Plan): boolean {
-  return hasDefaultCount(plan.faults) && !plan.faults.keepGoing && !wantsFailure(plan);
 }

@@ -8,16 +8,20 @@ import {
   faultId,
   firstOfOverlap,
   isAimed,
-  isCrash,
+  killsAsCrash,
   numberOf,
   overlappingNumbers,
+  stepOfFault,
 } from '../../model/fault-step.ts';
+import type { ListFacts } from '../../topology/fault-list.ts';
+import { faultListOf } from '../../topology/fault-list.ts';
 import { NoFaultTarget, type RunContext } from '../context.ts';
 import { askChecker, type JudgingContext } from './judge/judge.ts';
 
 /** The part of the run's context that repeats need. */
 export interface RepeatContext extends Pick<RunContext, 'plan' | 'recorder' | 'progress'> {
   readonly setup: Pick<RunContext['setup'], 'topology'>;
+  readonly topology: ListFacts['topology'];
 }
 
 /** What repeats are made of. */
@@ -113,11 +117,14 @@ export async function repeatMissedReturn(
 
 /** A container's second restart is 10 s later than its first, which makes it another test. */
 function meetsBackOff(
-  { plan, recorder }: RepeatContext,
+  { plan, topology, recorder }: RepeatContext,
   number: number,
   repeats: Repeats,
 ): boolean {
-  const crashes = ofKind(recorder.events, 'fault').filter(({ name }) => isCrash(plan.faults, name));
+  const list = faultListOf(plan, topology, recorder.events);
+  const crashes = ofKind(recorder.events, 'fault').filter((one) =>
+    killsAsCrash(stepOfFault(list, one.faultId)),
+  );
   if (!crashes.some((one) => one.faultId === faultId(number))) return false;
   const killed = crashes.flatMap(({ targets }) => targets.map(({ uid }) => uid));
   return repeats.targets(number).some(({ uid }) => killed.includes(uid));

@@ -106,7 +106,7 @@ function reportOf(input: PublishInput, evaluation: Evaluation): Report {
     plan,
     events: recorder.events,
     evaluation,
-    evidence: digestEvidence(folder.path, { plan, environment }),
+    evidence: digestEvidence(folder.path, { plan, faultList: evaluation.faultList, environment }),
   });
 }
 

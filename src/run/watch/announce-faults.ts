@@ -4,8 +4,8 @@ import {
   retryText,
 } from '../../checker/availability/lost-elections.ts';
 import { holdAfterPromotionMs } from '../../expectations/hold-after-promotion.ts';
-import { firstAttemptOf, numberOf, stepOfNumber } from '../../model/fault-step.ts';
-import { faultSequence } from '../../topology/plain-delete.ts';
+import { firstAttemptOf, leastFaults, numberOf, stepOfNumber } from '../../model/fault-step.ts';
+import { faultListOf } from '../../topology/fault-list.ts';
 import type { TopologyContext } from '../context.ts';
 import { timingOf } from './fault-timing.ts';
 
@@ -18,7 +18,7 @@ export function announceFaults(context: TopologyContext): Disposable {
   const beginsUs: number[] = [];
   const headingOf = (id: string, number: number, atUs: number): string => {
     const { minutes = null } = plan.faults;
-    const { length } = faultSequence(plan, context.topology, recorder.events);
+    const length = leastFaults(faultListOf(plan, context.topology, recorder.events));
     const title = `fault ${firstAttemptOf(id)}${minutes === null ? ` (of ${length})` : ''}`;
     if (stepOfNumber(plan.faults, number).overlap) return title;
     beginsUs.push(atUs);

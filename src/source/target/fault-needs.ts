@@ -46,7 +46,7 @@ export function withoutUnsupportedHolds(plan: Plan, servers: readonly KubeObject
   if (held.some(({ awayMs }) => awayMs !== null)) {
     throw new UsageError(`fault ${why}: leave --away out`);
   }
-  const timed = held.find((step) => step.return);
+  const timed = held.find((step) => step.return && !step.byDefault);
   if (timed) throw new UsageError(`fault ${why}: leave return: ${timed.return} out`);
   const { faults } = plan;
   if (

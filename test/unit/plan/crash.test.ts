@@ -12,7 +12,7 @@ import { crashNotes } from '../../../src/report/text/crash-text.ts';
 import { factsOf } from '../../../src/report/trend/trend-run.ts';
 import { planOf } from '../../../src/run/suite/choice.ts';
 import { clusterTopology } from '../../../src/topology/cluster/cluster.ts';
-import { faultSequence } from '../../../src/topology/plain-delete.ts';
+import { faultSequence } from '../../../src/topology/fault-list.ts';
 import { sentinelTopology } from '../../../src/topology/replication/replication.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 

@@ -7,7 +7,7 @@ import {
   refuseUnsupportedFault,
   withoutUnsupportedHolds,
 } from '../../../src/source/target/fault-needs.ts';
-import { faultSequence } from '../../../src/topology/plain-delete.ts';
+import { faultSequence } from '../../../src/topology/fault-list.ts';
 import { sentinelTopology } from '../../../src/topology/replication/replication.ts';
 
 const defaults = { seed: 1, provider: 'kind', traits: {} };

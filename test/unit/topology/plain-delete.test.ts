@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { RunEvent } from '../../../src/model/event.ts';
 import type { FaultPlan } from '../../../src/model/fault-step.ts';
 import { clusterTopology } from '../../../src/topology/cluster/cluster.ts';
-import { faultSequence, plainDelete } from '../../../src/topology/plain-delete.ts';
+import { faultSequence, plainDelete } from '../../../src/topology/fault-list.ts';
 import {
   sentinelTopology,
   standaloneTopology,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { SnapshotEvent } from '../../../src/model/event/fault.ts';
 import { type FaultPlan, stepsOf } from '../../../src/model/fault-step.ts';
-import { losesDataOnRestart, plainDelete } from '../../../src/topology/plain-delete.ts';
+import { losesDataOnRestart, plainDelete } from '../../../src/topology/fault-list.ts';
 import { sentinelTopology as sentinel } from '../../../src/topology/replication/replication.ts';
 import { advance, emptyWorld, livePods } from '../../../src/topology/state.ts';
 import { predecessors } from '../../../src/topology/successor.ts';

@@ -100,7 +100,7 @@ export function judgeRecoveryAfterRelease(
   if (own.length > 0 && own.every(({ reachedUs }) => (reachedUs ?? Infinity) < releaseUs))
     return null;
   const awayS = Math.ceil((2 * allowedUs) / 1e6);
-  const { awayMs } = stepOfFault(run.plan.faults, account.fault.id) ?? run.plan.faults;
+  const { awayMs } = stepOfFault(run.faultList, account.fault.id) ?? run.plan.faults;
   const how = awayMs === null ? 'pass --away' : 'raise --away to';
   return ambiguous(`${text}; to see whether it recovers by itself, ${how} ${awayS}s`);
 }

@@ -40,7 +40,7 @@ interface Outage {
  * when it ended without that.
  */
 export function rescuedByRelease(
-  run: Pick<RunIndex, 'plan' | 'events'>,
+  run: Pick<RunIndex, 'plan' | 'events' | 'faultList'>,
   { fault, victims }: { readonly fault: IndexedFault; readonly victims: readonly VictimMoments[] },
   { fromUs, recoveredUs }: Outage,
 ): string | null {
@@ -56,7 +56,7 @@ export function rescuedByRelease(
   if (!mustRecoverWhileHeld(fault, promotedUs < releaseUs)) return null;
   // A pause that began shortly before the release is not the one that the fault caused.
   if (fromUs > Math.max(promotedUs, releaseUs - budgetSlackMs * 1000)) return null;
-  const { awayMs } = stepOfFault(run.plan.faults, fault.id) ?? run.plan.faults;
+  const { awayMs } = stepOfFault(run.faultList, fault.id) ?? run.plan.faults;
   const pods = fault.targets.map(({ pod }) => pod).join(', ');
   const why = `it recovered only after ${pods} was released, ${formatMs((releaseUs - fromUs) / 1000)} into the outage, so the release may have ended it`;
   return awayMs === null ? why : `${why}; run again without --away`;

@@ -71,13 +71,13 @@ function isOfPod(server: string, pod: string): boolean {
  * the plan says (an old report, an interrupted run). Null when it was away long enough.
  */
 export function downtimeTooShort(
-  { plan, timing, events }: Pick<RunIndex, 'plan' | 'timing' | 'events'>,
+  { plan, faultList, timing, events }: Pick<RunIndex, 'plan' | 'faultList' | 'timing' | 'events'>,
   { id }: Pick<IndexedFault, 'id'>,
   away: Away,
 ): string | null {
   const neededMs =
     shortenedToMs(events, id, 'hold') ??
-    holdAfterPromotionMs(stepOfFault(plan.faults, id) ?? plan.faults, timing.silenceMs);
+    holdAfterPromotionMs(stepOfFault(faultList, id) ?? plan.faults, timing.silenceMs);
   const wasMs = (away.toUs - away.fromUs) / 1000;
   return wasMs >= neededMs - slackMs
     ? null

@@ -3,7 +3,13 @@ import { majorityRefusal } from '../../../fault/majority.ts';
 import { keepsVictimsToItself, overlapRefusal } from '../../../fault/together.ts';
 import { InfrastructureError, UnfitTargetError } from '../../../model/errors.ts';
 import type { FaultTarget } from '../../../model/fault.ts';
-import { appendsCrash, type FaultStep, isCrash, stepsOf } from '../../../model/fault-step.ts';
+import {
+  endsWithCrash,
+  type FaultList,
+  type FaultStep,
+  killsAsCrash,
+  stepOfNumber,
+} from '../../../model/fault-step.ts';
 import type { TargetSpec } from '../../../model/target.ts';
 import { companionsOf, proxyOf } from '../../../source/parts/services/proxy.ts';
 import type { WorldState } from '../../../topology/state.ts';
@@ -14,27 +20,32 @@ import { serverIn } from '../../watch/world.ts';
 /**
  * The default target. Successive faults rotate through the shards, except when only one key is
  * counted (the user's app), where a fault on another shard would go unnoticed, and when the
- * topology needs several faults in a row (Sentinel). The appended crash hits the deleted master's
+ * topology needs several faults in a row (Sentinel). The default crash hits the deleted master's
  * successor, because no other default fault restarts a server from the files of a replica.
  */
 export function aimOf(
-  { plan, setup, topology }: TopologyContext,
+  { setup, topology }: TopologyContext,
   fault: Fault,
-  step: FaultStep,
+  list: FaultList,
   number: number,
 ): TargetSpec | null {
+  const step = stepOfNumber(list, number);
   if (step.target !== null || fault.aims === 'itself') return step.target;
-  if (appendsCrash(plan) && isCrash(plan.faults, step.fault)) return null;
+  if (endsWithCrash(list) && killsAsCrash(step)) return null;
   const rotate = number > 1 && setup.app.own && topology.failovers === 1;
   return rotate ? { kind: 'each-master' } : null;
 }
 
 /**
- * The number that `each-master` counts with. Faults of one round without a target get the same
+ * The number that `each-master` counts with. Written faults of one round without a target get the same
  * number and so hit the same shard, so that their effects can be compared.
  */
-export function turnOf({ plan }: TopologyContext, { target }: FaultStep, number: number): number {
-  return target === null ? Math.ceil(number / stepsOf(plan.faults).length) : number;
+export function turnOf(
+  { steps }: FaultList,
+  { target, byDefault }: FaultStep,
+  number: number,
+): number {
+  return target === null && !byDefault ? Math.ceil(number / steps.length) : number;
 }
 
 /**

@@ -5,10 +5,10 @@ import { randomOfFault } from '../../../fault/draw.ts';
 import { UnsuitableFaultError } from '../../../model/errors.ts';
 import { attemptId } from '../../../model/event/fault.ts';
 import type { FaultName, FaultTarget } from '../../../model/fault.ts';
-import { targetRoleText } from '../../../model/fault.ts';
-import { hasSnapshotRule, isAimed } from '../../../model/fault-step.ts';
+import { defaultFault, targetRoleText } from '../../../model/fault.ts';
+import { isAimed, mayReturnToSnapshot, stepOfNumber } from '../../../model/fault-step.ts';
 import type { Draw } from '../../../model/target.ts';
-import { faultSequence, plainDelete } from '../../../topology/plain-delete.ts';
+import { faultListOf } from '../../../topology/fault-list.ts';
 import type { Expectation } from '../../../topology/topology.ts';
 import { NoFaultTarget, type TopologyContext } from '../../context.ts';
 import { type InjectedFault, recordFault } from '../../injected-fault.ts';
@@ -49,14 +49,14 @@ export async function injectFault(
   },
 ): Promise<InjectedFault> {
   const { plan, recorder, progress } = context;
-  const planned = faultSequence(plan, context.topology, recorder.events).stepOf(number);
+  const planned = stepOfNumber(faultListOf(plan, context.topology, recorder.events), number);
   const { world } = recorder;
   const { joint } = watches;
   const { targets, draws } = aimFault(context, keys, number, expectation, inForce, !!joint);
   const step = stepForTargets(context, planned, targets);
   const risk = await dataLossRisk(context, step, targets);
   if (risk !== null) throw new NoFaultTarget(risk);
-  if (step !== planned || number === plainDelete(plan, context.topology, recorder.events)) {
+  if (step.fault === defaultFault && step.hold === 'none' && (step.byDefault || step !== planned)) {
     progress.say(
       'without a hold, as with `kubectl delete pod`: the pod may return before a failover',
     );
@@ -86,7 +86,7 @@ export async function injectFault(
   );
   const injection = {
     ...injectionOf(context, keys, aimed, { healAfterMs }),
-    restartAfterMs: restartAfterMs(context, aimed),
+    restartAfterMs: restartAfterMs(aimed),
   };
   const steps = {
     requireDiskWrites: () => requireWrittenDisks(context, injection, aimed),
@@ -98,7 +98,7 @@ export async function injectFault(
     throw new NoFaultTarget(error.message, { cause: error });
   });
   const hasReplicas = expectation.shards.some(({ members }) => members.length > 1);
-  if (hasSnapshotRule(plan.faults, fault) && !hasReplicas && !joint)
+  if (mayReturnToSnapshot(step, fault) && !hasReplicas && !joint)
     await recordLastSnapshot(context, injection, aimed);
 
   await context.state.listPodsBeforeFault?.();
@@ -153,17 +153,18 @@ export function aimFault(
   joint = false,
 ): { readonly targets: readonly FaultTarget[]; readonly draws: readonly Draw[] } {
   const { plan } = context;
-  const planned = faultSequence(plan, context.topology, context.recorder.events).stepOf(number);
+  const list = faultListOf(plan, context.topology, context.recorder.events);
+  const planned = stepOfNumber(list, number);
   const fault = { ...findFault(planned.fault), ...(joint && { joint }) };
   const draws: Draw[] = [];
   const shards = expectation.shards.map(({ name }) => name);
   const choice = {
     key: keys.aim,
     joint,
-    target: aimOf(context, fault, planned, number),
+    target: aimOf(context, fault, list, number),
     rollout: context.setup.upgrade,
     number,
-    turn: turnOf(context, planned, number),
+    turn: turnOf(list, planned, number),
     random: randomOfFault(plan.seed, number),
     recordDraw: (draw: Draw) => draws.push(draw),
   };

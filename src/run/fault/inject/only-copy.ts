@@ -26,13 +26,13 @@ export interface OnlyCopyContext extends Pick<TopologyContext, 'plan' | 'topolog
 
 type Step = Pick<FaultStep, 'fault' | 'hold' | 'return'>;
 
-/** Whether the step deletes a master with real data although the user did not ask for that fault. */
+/** Whether the step deletes a master with real data although the user did not give that data up. */
 export function isUnasked(plan: Plan, step: Step): boolean {
-  return isUnnamed(plan, step) && plan.assert.loss !== 'any';
+  return deletesRealMaster(plan, step) && plan.assert.loss !== 'any';
 }
 
-function isUnnamed({ setup, faults }: Plan, { fault }: Step): boolean {
-  return setup.existing === true && fault === defaultFault && !faults.named;
+function deletesRealMaster({ setup }: Plan, { fault }: Step): boolean {
+  return setup.existing === true && fault === defaultFault;
 }
 
 /**
@@ -42,7 +42,7 @@ function isUnnamed({ setup, faults }: Plan, { fault }: Step): boolean {
  */
 export async function refuseDataLoss(context: OnlyCopyContext): Promise<void> {
   for (const step of stepsOf(context.plan.faults)) {
-    if (!isUnnamed(context.plan, step)) continue;
+    if (!deletesRealMaster(context.plan, step)) continue;
     const risk = await dataLossRisk(context, step, possibleTargets(context, step));
     if (risk !== null) throw new UsageError(risk);
   }
@@ -82,20 +82,19 @@ export async function dataLossRisk(
   step: Step,
   targets: readonly FaultTarget[],
 ): Promise<string | null> {
-  if (!isUnnamed(context.plan, step)) return null;
-  const anyway = `To delete it all the same, name the fault: --fault ${step.fault}, or --only held-delete in a suite`;
+  if (!deletesRealMaster(context.plan, step)) return null;
   for (const master of targets.filter((target) => masteredShard(target) !== null)) {
     const persistence = await persistenceOf(context, master);
     const [failure] = persistenceFailures(persistence);
-    if (failure !== undefined) {
-      return `${master.pod} may not start again once it is deleted, because ${failure}. Repair its disk, or use --assert-only to check it without a fault. ${anyway}`;
+    if (failure !== undefined && !context.plan.faults.named) {
+      return `${master.pod} may not start again once it is deleted, because ${failure}. Repair its disk, or use --assert-only to check it without a fault. To delete it all the same, name the fault: --fault ${step.fault}, or --only held-delete in a suite`;
     }
     if (!isUnasked(context.plan, step)) continue;
     const noTakeover = whyNoTakeover(context.topology, context.recorder.world, step, master);
     if (noTakeover === null) continue;
     const notDurable = await whyNotDurable(context, master, persistence);
     if (notDurable === null) continue;
-    return `deleting ${master.pod} may destroy the only copy of its data: ${notDurable}, and ${noTakeover}. Use --assert-only to check it without a fault, or --loss any if its data may go. ${anyway}`;
+    return `deleting ${master.pod} may destroy the only copy of its data: ${notDurable}, and ${noTakeover}. Use --assert-only to check it without a fault, or --loss any if its data may go`;
   }
   return null;
 }

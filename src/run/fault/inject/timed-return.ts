@@ -5,7 +5,7 @@ import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { podStartMs } from '../../../expectations/pod-start.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import { defaultFault, type FaultTarget, masteredShard } from '../../../model/fault.ts';
-import { type FaultStep, isAimed, mayAimReturn } from '../../../model/fault-step.ts';
+import { type FaultStep, isAimed } from '../../../model/fault-step.ts';
 import { NoFaultTarget, type TopologyContext } from '../../context.ts';
 import type { AimedFault, InjectedFault } from '../../injected-fault.ts';
 import { waitShown } from '../../watch/stall-aware-wait.ts';
@@ -26,10 +26,10 @@ export function stepForTargets(
     step.fault === defaultFault &&
     step.hold !== 'none' &&
     step.awayMs === null &&
-    !plan.faults.steps?.length &&
+    (step.byDefault || !plan.faults.steps?.length) &&
     !plan.setup.existing;
   const mustBePlain = isAimed(step)
-    ? mayAimReturn(plan) && owners.some((kind) => kind !== 'StatefulSet')
+    ? step.byDefault && owners.some((kind) => kind !== 'StatefulSet')
     : isUsualHold && owners.includes('ReplicaSet');
   if (!mustBePlain) return step;
   const { return: _, ...plain } = step;
@@ -40,10 +40,10 @@ export function stepForTargets(
  * The latest restart of a killed container, ms; undefined leaves the time to the kubelet.
  * @throws NoFaultTarget when the step waits for an election that cannot come
  */
-export function restartAfterMs({ plan }: TopologyContext, fault: AimedFault): number | undefined {
+export function restartAfterMs(fault: AimedFault): number | undefined {
   const { step, predicted } = fault;
   if (!waitsForElection(fault))
-    return step.return || plan.faults.crash ? kubeletRestart.shortestMs : undefined;
+    return step.return || step.crash ? kubeletRestart.shortestMs : undefined;
   if (predicted !== null) return predicted.highMs + budgetSlackMs;
   throw new NoFaultTarget(
     `return: ${step.return} needs a master that Sentinels or a Redis Cluster replace; leave it out`,
@@ -79,7 +79,7 @@ async function releaseForElection(
   const holdMs = silenceMs - spreadMs + afterSuspicionMs - startMs;
   let silentUs: number | null = null;
   let stoppedUs: number | null = null;
-  const timeoutMs = restartAfterMs(context, injected) ?? 0;
+  const timeoutMs = restartAfterMs(injected) ?? 0;
   const podOfTarget = () => recorder.world.pods.get(target.uid)?.pod;
   // The server may go on answering for the whole of its grace period.
   const moreMs = () => (podOfTarget()?.graceSeconds ?? 0) * 1000;
@@ -113,7 +113,7 @@ async function restartOnElection(
   target: FaultTarget,
 ): Promise<number> {
   const { provider, recorder, signal } = context;
-  const timeoutMs = restartAfterMs(context, injected) ?? 0;
+  const timeoutMs = restartAfterMs(injected) ?? 0;
   await waitShown(context, { what: 'the election', timeoutMs, everyMs: 10 }, () =>
     isDue(context, injected, target)
       ? { done: true, value: null }

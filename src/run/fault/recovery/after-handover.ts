@@ -1,7 +1,8 @@
 import { holdAfterHandoverMs, stableAfterHandoverMs } from '../../../expectations/handover.ts';
 import { holdAfterPromotionMs } from '../../../expectations/hold-after-promotion.ts';
 import { formatMs } from '../../../model/duration.ts';
-import { isCrash } from '../../../model/fault-step.ts';
+import { killsAsCrash, stepOfFault } from '../../../model/fault-step.ts';
+import { faultListOf } from '../../../topology/fault-list.ts';
 import type { Expectation } from '../../../topology/topology.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';
@@ -73,10 +74,8 @@ export async function awaitStable(
   const staysHealthy = (forMs: number) =>
     awaitHealthy(context, expectation, forMs, deadlineMs, recoveryDeadline(context, deadlineMs));
   // A crashed server is back at its old address, so no peer is left waiting for it either.
-  const hasCrashed = context.recorder.events.some(
-    (one) =>
-      one.kind === 'fault' && one.faultId === injected.id && isCrash(context.plan.faults, one.name),
-  );
+  const list = faultListOf(context.plan, context.topology, context.recorder.events);
+  const hasCrashed = killsAsCrash(stepOfFault(list, injected.id));
   if (
     stableMs > stableAfterHandoverMs &&
     (hasCrashed || (await wasHandedOver(context, injected)))

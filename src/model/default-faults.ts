@@ -1,0 +1,31 @@
+/** What a plan leaves to the default faults. Only a plan's reader, writer and expansion ask. */
+import { defaultFault } from './fault.ts';
+import type { FaultPlan } from './fault-step.ts';
+import type { Plan } from './plan.ts';
+import { isUsersCluster } from './provider-traits.ts';
+
+/** Whether the plan leaves the number of faults to the topology. */
+export function hasDefaultCount({ failovers, steps = [], minutes = null }: FaultPlan): boolean {
+  return failovers === null && steps.length === 0 && minutes === null;
+}
+
+function hasDefaultFaults(faults: FaultPlan): boolean {
+  return faults.name === defaultFault && !faults.named && hasDefaultCount(faults);
+}
+
+/** Whether the plan wants a crash, and chooses no faults that override it. */
+export function asksForCrash(faults: FaultPlan): boolean {
+  return (faults.crash ?? faults.defaultCrash ?? false) && hasDefaultFaults(faults);
+}
+
+/** Whether the plan leaves its deletions to the run, which aims one at an election of Sentinels. */
+export function mayAimReturn({ faults, provider, setup }: Plan): boolean {
+  if (!hasDefaultFaults(faults) || faults.hold !== 'auto') return false;
+  const mayHaveSentinels = setup.topology?.startsWith('sentinel') ?? true;
+  return mayHaveSentinels && !setup.existing && !isUsersCluster(provider.name);
+}
+
+/** Whether naming the default fault would take a fault out of the plan. */
+export function needsUnnamedFault(plan: Plan): boolean {
+  return asksForCrash(plan.faults) || mayAimReturn(plan);
+}

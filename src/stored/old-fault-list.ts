@@ -1,0 +1,26 @@
+import { defaultFault } from '../model/fault.ts';
+import { faultId } from '../model/fault-step.ts';
+import type { Report } from '../model/report.ts';
+import { topologyOf } from '../topology/catalogue.ts';
+import { asInjected, expandFaults } from '../topology/fault-list.ts';
+import { migrateReport } from './migrate.ts';
+
+/**
+ * Gives a report of a release up to 1.8.0 its list of faults. Its plan has no `defaultCrash`, so only
+ * a written crash is in the list, and its deletions have the holds that they ran with.
+ */
+export function withFaultList(report: Report): Report {
+  if (report.faultList || !report.plan.faults || !Array.isArray(report.faults)) return report;
+  const injected = report.faults.map(({ id, name, hold, return: returned }) => ({
+    id,
+    name,
+    hold,
+    ...(returned?.planned && { return: returned.planned }),
+  }));
+  const facts = {
+    topology: topologyOf(report.environment.topology),
+    mayForget: injected.some(({ id, name }) => id === faultId(2) && name === defaultFault),
+  };
+  const list = expandFaults(migrateReport(report).plan, facts);
+  return { ...report, faultList: asInjected(list, injected) };
+}
