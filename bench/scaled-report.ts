@@ -14,8 +14,6 @@ import type { Operation } from '../src/model/operation.ts';
 import { chunksOf } from '../src/platform/files.ts';
 import { digestEvidence } from '../src/stored/evidence-files.ts';
 import { readStoredReport } from '../src/stored/stored-reports.ts';
-import { topologyOf } from '../src/topology/catalogue.ts';
-import { faultListOf } from '../src/topology/fault-list.ts';
 import { scriptRun } from '../test/unit/checker/script.ts';
 import { idOf, loadKeys, times } from '../test/unit/checker/script-plan.ts';
 
@@ -65,16 +63,14 @@ export function writeScaledReport(
     host: { platform: 'linux', cpus: 2, node: 'v24.0.0' },
     clockErrorMs: 0,
   };
-  const faultList = faultListOf(evidence.plan, topologyOf(evidence.topology), evidence.events);
   const report = {
     schemaVersion: 1,
     tool: { version: '0.1.0' },
     run: { id: 'r1', seed: 1, startedAt: '2026-01-01T00:00:00.000Z', wallMs: endMs },
     environment,
     plan: evidence.plan,
-    faultList,
     verdict: 'pass',
-    evidence: digestEvidence(dir, { plan: evidence.plan, faultList, environment }),
+    evidence: digestEvidence(dir, { plan: evidence.plan, environment }),
   };
   writeFileSync(join(dir, 'report.json'), JSON.stringify(report));
 }

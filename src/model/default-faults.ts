@@ -1,8 +1,9 @@
 /** What a plan leaves to the default faults. Only a plan's reader, writer and expansion ask. */
 import { defaultFault } from './fault.ts';
-import type { FaultPlan } from './fault-step.ts';
 import type { Plan } from './plan.ts';
 import { isUsersCluster } from './provider-traits.ts';
+
+type FaultPlan = Plan['faults'];
 
 /** Whether the plan leaves the number of faults to the topology. */
 export function hasDefaultCount({ failovers, steps = [], minutes = null }: FaultPlan): boolean {

@@ -33,7 +33,7 @@ export function formatPlan(plan: Plan): string {
 export function flagWords(id: PlanFieldId, value: unknown): readonly string[] | null {
   const { flag, codec } = planField(id);
   if (flag === null) return null;
-  if (typeof value === 'boolean') return value ? [`--${flag}`] : [];
+  if (typeof value === 'boolean') return [value ? `--${flag}` : `--${flag}=false`];
   const written = id === 'manifests' ? String(value).split('\n') : codec.toYaml(value);
   const texts = [written].flat().map(String);
   if (texts.length === 0) return [];

@@ -1,4 +1,4 @@
-import { needsUnnamedFault } from '../model/default-faults.ts';
+import { asksForCrash } from '../model/fault-step.ts';
 import { isShipped } from '../model/plan.ts';
 import { workloadKinds } from '../model/schema/workloads.ts';
 import { clients } from './codec/clients.ts';
@@ -94,10 +94,10 @@ export const workloadFields = {
     defaultText: 'in a default run, ioredis:tuned for information',
     description:
       'a client library to test beside the app, as NAME[:tuned][@VERSION], all, all:tuned or none (repeatable)',
-    // The replay of a plan file that names no fault would get the default client.
-    of: (plan) =>
-      plan.load.clients ??
-      (needsUnnamedFault(plan) && isShipped(plan.setup) ? [{ name: 'none', tuned: false }] : null),
+    // A plan file with a crash names no fault, so its replay would get the default client.
+    of: ({ load, faults, setup }) =>
+      load.clients ??
+      (asksForCrash(faults) && isShipped(setup) ? [{ name: 'none', tuned: false }] : null),
   }),
   probes: field({
     path: 'probes',

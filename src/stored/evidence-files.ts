@@ -19,16 +19,12 @@ const folders = ['nodes', clientsFolder];
 /** The parts of report.json that the verdict is based on. */
 interface JudgedBy {
   readonly plan: unknown;
-  readonly faultList: unknown;
   readonly environment: { readonly topology: unknown };
 }
-
-export const faultListPart = 'report.json#/faultList';
 
 /** Each part is named like a file, with a JSON pointer (RFC 6901). */
 const parts: readonly (readonly [string, (report: JudgedBy) => unknown])[] = [
   ['report.json#/plan', ({ plan }) => plan],
-  [faultListPart, ({ faultList }) => faultList],
   ['report.json#/environment/topology', ({ environment }) => environment.topology],
 ];
 

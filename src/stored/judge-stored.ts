@@ -14,6 +14,7 @@ import { migrateReport } from './migrate.ts';
 import { openDigests } from './stored-digests.ts';
 import { withStoredDisk } from './stored-disk.ts';
 import { readEvidence } from './stored-evidence.ts';
+import { faultListPart } from './stored-fault-list.ts';
 
 const remarkPrefixes = { changed: 'the evidence was changed: ', disk: 'nodes/: ' };
 
@@ -31,7 +32,7 @@ export function evidenceRemarks({ reasons }: Report): readonly string[] {
 export function judgeAgain(reportDir: string, stored: Report): Report {
   try {
     const report = migrateReport(stored);
-    const digests = stored.evidence ?? [];
+    const digests = (stored.evidence ?? []).filter(({ file }) => file !== faultListPart);
     const written = new Set(digests.map(({ file }) => file));
     using current = openDigests([...written].map((file) => join(reportDir, file)));
     // From then on the other cores are idle.

@@ -10,10 +10,10 @@ import { historyFile } from '../model/operation.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
 import { readNdjson } from '../platform/ndjson/reader.ts';
-import { faultListPart } from './evidence-files.ts';
 import { migrateEvents, migrateReport } from './migrate.ts';
 import { eventLinesIn } from './read-event-lines.ts';
 import { readHistory } from './read-history.ts';
+import { writtenFaultList } from './stored-fault-list.ts';
 
 /**
  * Reads the evidence of a stored run line by line. Requests are kept in columns and ledger entries
@@ -25,11 +25,10 @@ export function readEvidence(reportDir: string, stored: Report, onScanned?: () =
   const files = { history: 'history.ndjson', events: 'events.ndjson' };
   const { events, ...load } = readLoad(reportDir, stored.plan, files, onScanned);
   const { plan, environment, notApplicable = [] } = migrateReport(stored);
-  // For a run that wrote no list, its events say more than its report's faults do.
-  const hasList = stored.evidence?.some(({ file }) => file === faultListPart);
+  const faultList = writtenFaultList(stored);
   return {
     plan,
-    ...(hasList && { faultList: stored.faultList }),
+    ...(faultList && { faultList }),
     topology: environment.topology,
     events: migrateEvents(stored, events),
     ...load,

@@ -8,8 +8,8 @@ import { toolVersion } from '../platform/tool-version.ts';
 import { earlierFolder } from './folder-claim.ts';
 import { judgeAgain } from './judge-stored.ts';
 import { isOfEarlierRelease, migrateReport } from './migrate.ts';
-import { withFaultList } from './old-fault-list.ts';
 import { historyPath } from './stored-evidence.ts';
+import { withFaultList } from './stored-fault-list.ts';
 
 /**
  * report.json as it was written, with its list of faults.

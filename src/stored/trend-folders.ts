@@ -10,8 +10,8 @@ import { trendPage } from '../report/trend/trend-page.ts';
 import { type TrendRun, trendRunOf, trendRunOfMerged } from '../report/trend/trend-run.ts';
 import { trendMarkdown } from '../report/trend/trend-table.ts';
 import { migrateReport } from './migrate.ts';
-import { withFaultList } from './old-fault-list.ts';
 import { checkReportFolder, openReportFolder } from './report-folder.ts';
+import { withFaultList } from './stored-fault-list.ts';
 import { foldersBelow, readWholeReport, refuseInputs } from './stored-reports.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** How two runs differ in what they asked, and in their conditions. */
 import { probeTargetText } from '../../model/application/probes/probe.ts';
 import { formatMs } from '../../model/duration.ts';
-import { endsWithCrash, faultsText, stepOfFault, stepsOf } from '../../model/fault-step.ts';
+import { crashStep, faultsText, stepOfFault, stepsOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { formatBytes } from '../../model/size.ts';
 import { hideSecretsOfUrls } from '../../model/text/hidden-values.ts';
@@ -16,16 +16,24 @@ export function incomparable(base: Report, head: Report): string | null {
 }
 
 /** The defaults that only one of two runs had, each with its way out. */
-export function differingDefaults(base: Report, head: Report): readonly string[] {
+function differingDefaults(base: Report, head: Report): readonly string[] {
   const [was, is] = [confinementText(base), confinementText(head)];
   return [
-    ...(endsWithCrash(base.faultList) === endsWithCrash(head.faultList) ? [] : [crashDefault]),
+    ...(differInCrash(faultsText(base.faultList), faultsText(head.faultList))
+      ? [crashDefault]
+      : []),
     ...(was && is && was !== is ? [confinementDefault] : []),
   ];
 }
 
-const crashDefault = 'the default faults end with a crash unless faults.crash is false';
-const confinementDefault = 'pods on kind are confined unless provider.confine is false';
+/** Whether two lists of faults, as `faultsText` gives them, differ only in a final crash. */
+export function differInCrash(...texts: readonly [string, string]): boolean {
+  const [shorter, longer] = texts.toSorted();
+  return longer === `${shorter}, ${crashStep.fault}`;
+}
+
+export const crashDefault = 'the default faults end with a crash unless faults.crash is false';
+export const confinementDefault = 'pods on kind are confined unless provider.confine is false';
 
 /** What the run on kind did, whatever its plan says; null elsewhere, and if it ended too early. */
 export function confinementText({ environment, confinement, verdict }: Report): string | null {

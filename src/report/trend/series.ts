@@ -1,3 +1,4 @@
+import { confinementDefault, crashDefault, differInCrash } from '../compare/differences.ts';
 import type { Facts, TrendRun } from './trend-run.ts';
 
 /** Runs that start closer together than this are one night by default. */
@@ -42,6 +43,27 @@ export function splitIntoSeries(runs: readonly PlacedRun[]): readonly (readonly 
     }
     return lines.map((line) => line.sort((a, b) => startMs(a) - startMs(b)));
   });
+}
+
+/** The defaults that part a series from one that had ended when it began. */
+export function whyAnew(
+  [first]: readonly PlacedRun[],
+  all: readonly (readonly PlacedRun[])[],
+): readonly string[] {
+  const reasons = all.flatMap((series) => {
+    const last = series.at(-1);
+    if (!first || !last || last.night >= first.night) return [];
+    const [was, is] = [last.question, first.question];
+    const found = differences(was, is)
+      .filter((name) => was[name] && is[name])
+      .map((name) => {
+        if (name === 'confinement') return confinementDefault;
+        const isCrash = name === 'fault' && differInCrash(`${was.fault}`, `${is.fault}`);
+        return isCrash ? crashDefault : null;
+      });
+    return found.every((one) => one !== null) ? found : [];
+  });
+  return [...new Set(reasons)];
 }
 
 /** A run that ended early lacks some facts, and takes them from the nearest run that fits it. */

@@ -87,7 +87,8 @@ function changesText(changes: readonly Change[]): string {
     .join('; ');
 }
 
-function newBaselineTexts({ pathChange }: Night): readonly string[] {
+function newBaselineTexts({ pathChange, beginsAnew }: Night): readonly string[] {
+  if (beginsAnew) return [`The series begins anew, because ${beginsAnew}`];
   return pathChange ? [`New baseline for the write outage: ${pathChange}`] : [];
 }
 

@@ -12,7 +12,7 @@ import {
   type SeriesFigure,
 } from './follow-figure.ts';
 import { median } from './moves.ts';
-import { type PlacedRun, placeInNights, splitIntoSeries } from './series.ts';
+import { type PlacedRun, placeInNights, splitIntoSeries, whyAnew } from './series.ts';
 import type { Facts, Sample, TrendFigureId, TrendRun } from './trend-run.ts';
 
 /** The content of trend.json. */
@@ -60,6 +60,8 @@ export interface Night {
   readonly unconfirmed: readonly TrendFigureId[];
   /** Why the baseline of the write outage begins again here: the load's Service changed, or may have. */
   readonly pathChange?: string;
+  /** On a series' first night: the defaults that part it from an earlier series. */
+  readonly beginsAnew?: string;
   /** Since the night before. */
   readonly changes: readonly Change[];
 }
@@ -92,7 +94,7 @@ export function buildTrend(runs: readonly TrendRun[], options: TrendOptions): Tr
     .map((group, at) => ({
       ...(names[at] ?? { name: '', label: '' }),
       claimed: group.at(-1)?.claimed ?? true,
-      ...followNights(group, nights, options.thresholdPercent),
+      ...followNights(group, nights, options.thresholdPercent, whyAnew(group, groups)),
       informational: group.at(-1)?.informational ?? [],
     }))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
@@ -164,9 +166,10 @@ function followNights(
   runs: readonly PlacedRun[],
   names: readonly string[],
   thresholdPercent: number,
+  anew: readonly string[],
 ): Pick<Series, 'nights' | 'figures'> {
   let facts: Facts = {};
-  const nights = [...Map.groupBy(runs, ({ night }) => night)].map(([night, own]) => {
+  const nights = [...Map.groupBy(runs, ({ night }) => night)].map(([night, own], at) => {
     const before = facts;
     const pathChange = pathChangeBetween(
       runs.filter((run) => run.night < night),
@@ -181,6 +184,7 @@ function followNights(
         moves: [] as Move[],
         unconfirmed: [] as TrendFigureId[],
         ...(pathChange !== null && { pathChange }),
+        ...(at === 0 && anew.length > 0 && { beginsAnew: anew.join('; ') }),
         changes: changesBetween(before, facts),
       },
     };

@@ -26,6 +26,7 @@ import { untestedFamilies } from '../../source/target/ip-family.ts';
 import { digestEvidence } from '../../stored/evidence-files.ts';
 import { reportPage } from '../../stored/html-page.ts';
 import type { ReportFolder } from '../../stored/report-folder.ts';
+import { faultListDigest } from '../../stored/stored-fault-list.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { type BriefInput, briefFacts } from '../evidence/brief-facts.ts';
 import {
@@ -106,7 +107,10 @@ function reportOf(input: PublishInput, evaluation: Evaluation): Report {
     plan,
     events: recorder.events,
     evaluation,
-    evidence: digestEvidence(folder.path, { plan, faultList: evaluation.faultList, environment }),
+    evidence: [
+      ...digestEvidence(folder.path, { plan, environment }),
+      faultListDigest(evaluation.faultList),
+    ],
   });
 }
 

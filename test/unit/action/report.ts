@@ -3,9 +3,18 @@ import type { Report } from '../../../src/model/report.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { resolvePlan } from '../../../src/plan/resolve.ts';
+import { listOf } from '../topology/listed-faults.ts';
+
+/** The default plan without its crash, which a hand-made report would have to account for. */
+function oneDeletion(): Report['plan'] {
+  const plan = resolvePlan(null, emptySource, { seed: 7, provider: 'kind', traits: {} });
+  const { defaultCrash: _, ...faults } = plan.faults;
+  return { ...plan, faults };
+}
 
 /** A report of a run in which nothing is wrong; a test changes what it speaks of. */
 export function reportOf(changes: Partial<Report> = {}): Report {
+  const plan = changes.plan ?? oneDeletion();
   return {
     schemaVersion: 1,
     tool: { version: '0.0.0' },
@@ -19,7 +28,8 @@ export function reportOf(changes: Partial<Report> = {}): Report {
       host: { platform: 'linux', cpus: 2, node: 'v24.0.0' },
       clockErrorMs: 1,
     },
-    plan: resolvePlan(null, emptySource, { seed: 7, provider: 'kind', traits: {} }),
+    plan,
+    faultList: listOf(plan),
     verdict: 'pass',
     reasons: [],
     checks: [findingOf({})],

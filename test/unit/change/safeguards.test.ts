@@ -52,13 +52,13 @@ test.each([
   expect((await check(base, head, options)).finding).toBeUndefined();
 });
 
-test('without faults.crash, the removal is a note that blocks nothing', async () => {
-  const { blocks, notes } = await check(conf(aof), conf(), { crash: false });
-  expect(blocks).toBe(false);
-  expect(notes).toContainEqual(
-    expect.objectContaining({ level: 'notice', title: 'safeguard removed' }),
-  );
-});
+test.each([undefined, false])(
+  'the removal is a warning with faults.crash %s too',
+  async (crash) => {
+    const { blocks, finding } = await check(conf(aof), conf(), { crash });
+    expect([blocks, finding.severity]).toEqual([true, 'warning']);
+  },
+);
 
 test('a waiver lets the removal through', async () => {
   const annotations = { 'redis-k8s-chaos/lint-ignore': id };

@@ -5,7 +5,7 @@ import { runRounds } from '../../../src/fix/rounds.ts';
 import { confirmSetting, reviewOtherSettings } from '../../../src/fix/settings.ts';
 import { fixResultLines } from '../../../src/fix/text.ts';
 import type { ServerSettings } from '../../../src/model/event/settings.ts';
-import { stepsOf } from '../../../src/model/fault-step.ts';
+import { crashStep, stepsOf } from '../../../src/model/fault-step.ts';
 import type { Report } from '../../../src/model/report.ts';
 import type { ServerFacts } from '../../../src/model/server-facts.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
@@ -207,8 +207,12 @@ describe('a cure of a deletion', () => {
 });
 
 describe('a cure of a crash', () => {
-  const killed = (stage: string, { provider = 'embedded', isRaceOpen = true } = {}): Outcome => ({
+  const killed = (
+    stage: string,
+    { provider = 'embedded', isRaceOpen = true, crash = true } = {},
+  ): Outcome => ({
     ...passing(),
+    faultList: { steps: [{ ...crashStep, crash }], repetitions: 1, minutes: null },
     environment: { ...reportOf().environment, provider },
     faults: [
       { ...faultOf({}), name: 'process-kill', return: { when: `${stage}-election`, isRaceOpen } },
@@ -253,7 +257,7 @@ describe('a cure of a crash', () => {
   test('keeps its verdict, with a note, where the returns are not arranged', async () => {
     const note = (why: string) => [expect.stringContaining(`was not tested: ${why}`)];
     expect(await reviewed(cured({ provider: 'kind' }))).toEqual(note('kind cannot'));
-    expect(await reviewed(cured(), plan)).toEqual(note('add --crash'));
+    expect(await reviewed(cured({ crash: false }), plan)).toEqual(note('add --crash'));
     const missed = {
       'return-during-election': killed('after'),
       'return-during-election-again': killed('after'),

@@ -6,6 +6,7 @@ import { parsePlan } from '../../../src/plan/parse.ts';
 import { readPlanOptions } from '../../../src/plan/plan-source.ts';
 import type { PlanFieldId } from '../../../src/plan/plan-values.ts';
 import { resolvePlan } from '../../../src/plan/resolve.ts';
+import { listOf } from '../topology/listed-faults.ts';
 
 type Flags = Partial<Record<PlanFieldId, string>>;
 
@@ -73,17 +74,15 @@ describe('clients in a plan file', () => {
 
 describe('the faults of a run with clients', () => {
   test.each<[Flags, string, number]>([
-    [{}, 'master-delete, blackhole, stall', 3],
+    [{}, 'master-delete, blackhole, stall, process-kill', 4],
+    [{ crash: 'false' }, 'master-delete, blackhole, stall', 3],
     [{ topology: 'sentinel', failovers: '2' }, 'master-delete, blackhole, stall', 6],
     [{ provider: 'kubeconfig', allowContext: 'test' }, 'master-delete', 1],
     [{ fault: 'stall', failovers: '1' }, 'stall', 1],
     [{ clients: 'none', failovers: '1' }, 'master-delete', 1],
   ])('%j: %s', (flags, names, count) => {
-    const { faults } = resolve({ clients: 'jedis', ...flags });
-    expect([faultsText({ faults, provider: { name: 'kind' } }), leastFaults(faults, 3)]).toEqual([
-      names,
-      count,
-    ]);
+    const list = listOf(resolve({ clients: 'jedis', ...flags }));
+    expect([faultsText(list), leastFaults(list)]).toEqual([names, count]);
   });
 });
 

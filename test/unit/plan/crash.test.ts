@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { weakenedFaults } from '../../../src/change/compare/weaker-plan.ts';
 import { planObjections } from '../../../src/change/cure/judging-plan.ts';
-import { formatPlan } from '../../../src/plan/format.ts';
+import { withList } from '../../../src/model/fault-step.ts';
+import { flagWords, formatPlan } from '../../../src/plan/format.ts';
 import { parsePlan } from '../../../src/plan/parse.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { resolvePlan } from '../../../src/plan/resolve.ts';
@@ -9,33 +10,36 @@ import { runComment } from '../../../src/report/comment.ts';
 import { incomparable } from '../../../src/report/compare/differences.ts';
 import { resultText } from '../../../src/report/result-text.ts';
 import { crashNotes } from '../../../src/report/text/crash-text.ts';
-import { factsOf } from '../../../src/report/trend/trend-run.ts';
+import { buildTrend } from '../../../src/report/trend/trend.ts';
+import { factsOf, trendRunOf } from '../../../src/report/trend/trend-run.ts';
+import { trendMarkdown } from '../../../src/report/trend/trend-table.ts';
 import { planOf } from '../../../src/run/suite/choice.ts';
 import { clusterTopology } from '../../../src/topology/cluster/cluster.ts';
-import { faultSequence } from '../../../src/topology/fault-list.ts';
 import { sentinelTopology } from '../../../src/topology/replication/replication.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
+import { nightReport } from '../report/trend/nights.ts';
+import { listedFaults, listOf } from '../topology/listed-faults.ts';
 
-/** Goal: `faults.crash` adds one kill to the default faults, and every result says whether it ran. */
+/** Goal: the default faults end with one kill, no chosen fault gets milder by that, and every result says whether it ran. */
 
 const defaults = { seed: 1, provider: 'embedded', traits: {} };
-const planWith = (values = {}) =>
-  resolvePlan(null, { values: { crash: true, ...values }, origins: {} }, defaults);
+const planWith = (values = {}) => resolvePlan(null, { values: values, origins: {} }, defaults);
 const [held, plain, kill] = ['master-delete auto', 'master-delete none', 'process-kill auto'];
 const ownCluster = { provider: 'kubeconfig', allowContext: 'test', namespace: 'shop' };
 
 function sequenceOf(plan, topology = clusterTopology, events = []) {
-  const { length, stepOf } = faultSequence(plan, topology, events);
-  return Array.from({ length }, (_, at) => stepOf(at + 1)).map(
-    ({ fault, hold }) => `${fault} ${hold}`,
-  );
+  return listedFaults(plan, topology, events).map(({ fault, hold }) => `${fault} ${hold}`);
 }
 
 test.each([
   [{}, [held, kill]],
   [{ clients: [{ name: 'none', tuned: false }] }, [held, kill]],
   [{ hold: 'none' }, [plain, kill]],
+  [{ crash: true }, [held, kill]],
   [{ crash: false }, [held]],
+  [{ mustFail: ['promotion'] }, [held]],
+  [{ mustFail: ['promotion'], crash: true }, [held, kill]],
+  [{ fault: 'master-delete', crash: true }, [held]],
   [{ fault: 'master-delete' }, [held]],
   [{ fault: 'process-kill' }, [kill]],
   [{ failovers: 2 }, [held, held]],
@@ -46,7 +50,7 @@ test.each([
 ])('%j gives %j, and so does its replay', (values, expected) => {
   const plan = planWith(values);
   expect(sequenceOf(plan)).toEqual(expected);
-  expect(plan.faults.crash ?? false).toBe(values.crash ?? true);
+  expect(plan.faults.crash).toBe(values.crash);
   expect(resolvePlan(parsePlan(formatPlan(plan), 'plan.yaml'), emptySource, defaults)).toEqual(
     plan,
   );
@@ -64,22 +68,102 @@ test('the crash follows every default fault', () => {
   expect(sequenceOf(planWith({ clients: [{ name: 'ioredis', tuned: true }] })).at(-1)).toBe(kill);
 });
 
-test("a suite's row keeps the field, and gets no further fault", () => {
-  const row = planOf(
-    planWith(),
-    { id: 'held', fault: 'master-delete', hold: 'auto' },
-    { failovers: 1 },
+describe('the allowance of a crash', () => {
+  const allowed = (plan) => listedFaults(plan).map(({ crash = false }) => crash);
+  const replayed = (plan) =>
+    resolvePlan(parsePlan(formatPlan(plan), 'plan.yaml'), emptySource, defaults);
+
+  test.each([
+    [{}, [false, true]],
+    [{ clients: [{ name: 'ioredis', tuned: true }] }, [false, false, false, true]],
+    [{ steps: [{ fault: 'process-kill', crash: true }, { fault: 'process-kill' }] }, [true, false]],
+  ])('belongs to one step of %j, in its replay too', (values, expected) => {
+    expect([planWith(values), replayed(planWith(values))].map(allowed)).toEqual([
+      expected,
+      expected,
+    ]);
+  });
+
+  test.each([
+    { fault: 'process-kill' },
+    { fault: 'container-restart' },
+    { beside: 'process-kill' },
+    { steps: [{ fault: 'process-kill' }] },
+  ])('reaches %j only where it is written', (values) => {
+    expect(allowed(planWith(values))).not.toContain(true);
+    expect(allowed(planWith({ ...values, crash: true })).at(-1)).toBe(true);
+  });
+
+  test.each([undefined, true])(
+    "reaches a suite's row as faults.crash %s says, and adds no fault",
+    (crash) => {
+      const row = (fault) =>
+        planOf(planWith({ crash }), { id: 'row', fault, hold: 'auto' }, { failovers: 1 });
+      expect(allowed(row('process-kill'))).toEqual([crash === true]);
+      expect(sequenceOf(row('master-delete'))).toEqual([held]);
+    },
   );
-  expect([row.faults.crash, sequenceOf(row)]).toEqual([true, [held]]);
 });
 
-test('turning the crash off or overriding it weakens a plan, and turning it on does not', () => {
-  const [on, off] = [planWith(), planWith({ crash: false })];
-  expect(weakenedFaults(on, off)).toHaveLength(1);
-  expect(weakenedFaults(on, planWith({ failovers: 1 }))).toHaveLength(1);
-  expect(weakenedFaults(off, on)).toEqual([]);
-  expect(planObjections({ crash: true }, {})).toMatchObject([{ name: 'plan:faults.crash' }]);
-  expect(planObjections({}, { crash: true })).toEqual([]);
+test.each([
+  { fault: 'master-delete' },
+  { crash: false },
+  { failovers: 1 },
+  { fault: 'partition', crash: true },
+])('a plan with %j can meet the list of another, on any topology', (values) => {
+  const list = listOf(planWith({ topology: 'sentinel' }), sentinelTopology);
+  const own = planWith(values);
+  expect(listOf({ ...own, faults: withList(own.faults, list) })).toEqual(list);
+});
+
+test('a repeated command keeps the opt-out', () => {
+  expect(flagWords('crash', false)).toEqual(['--crash=false']);
+});
+
+test.each([{}, { crash: true }])(
+  'turning off or overriding the crash of %j weakens a plan',
+  (values) => {
+    const [on, off] = [planWith(values), planWith({ crash: false })];
+    expect(weakenedFaults(on, off)).toEqual(['faults.crash is turned off']);
+    expect(weakenedFaults(on, planWith({ ...values, failovers: 1 }))).toHaveLength(1);
+    expect([weakenedFaults(off, on), weakenedFaults(on, planWith())]).toEqual([[], []]);
+  },
+);
+
+test.each(['crash', 'confine'])('edits may drop %s or turn it on, but not off', (id) => {
+  for (const old of [{}, { [id]: true }])
+    expect(planObjections(old, { [id]: false })).toHaveLength(1);
+  expect(planObjections({}, { [id]: true })).toEqual([]);
+  expect(planObjections({ [id]: true }, {})).toEqual([]);
+  expect(planObjections({ [id]: false }, {})).toEqual([]);
+});
+
+describe('a series', () => {
+  const confined = { confinement: { confined: true, gaps: [], refused: [] } };
+  const crashing = (day) => nightReport(day, { faults: { defaultCrash: true } });
+  const trendOf = (...reports) =>
+    trendMarkdown(
+      buildTrend(
+        reports.map((one) => trendRunOf(one)),
+        { thresholdPercent: 20, nightGapMs: 1000 },
+      ),
+    );
+
+  test.each([
+    ['faults.crash', crashing(2)],
+    ['provider.confine', { ...nightReport(2), ...confined }],
+  ])('begins anew with the default of %s, and says so', (field, later) => {
+    expect(incomparable(nightReport(1), later)).toContain(`unless ${field} is false`);
+    expect(trendOf(nightReport(1), later)).toMatch(new RegExp(`begins anew, because .*${field}`));
+  });
+
+  test('blames no default for another fault, or for confinement on embedded', () => {
+    const other = nightReport(2, { faults: { name: 'partition' } });
+    expect(incomparable(crashing(1), other)).not.toContain('unless');
+    expect(trendOf(crashing(1), other)).not.toContain('anew');
+    const embedded = nightReport(1, { environment: { provider: 'embedded' } });
+    expect(incomparable(embedded, { ...embedded, ...confined })).toBeNull();
+  });
 });
 
 describe('the result', () => {
@@ -116,8 +200,7 @@ describe('the result', () => {
   });
 
   test.each([
-    [{ crash: false }, 'faults.crash: true'],
-    [{ failovers: 1 }, 'override'],
+    [{ crash: true, failovers: 1 }, 'override'],
     [ownCluster, 'your own cluster'],
     [{}, '--keep-going'],
   ])('of %j says once why no crash was tested', (values, why) => {
@@ -125,9 +208,10 @@ describe('the result', () => {
     expect(runComment(resultOf(values))).toContain('No crash was tested');
   });
 
-  test('has no such note after a kill, or for a shipped set-up', () => {
+  test('has no such note after a kill, or for a plan that wants none', () => {
     expect(crashNotes(resultOf({}, { faults: [deleted, killed] }))).toEqual([]);
-    expect(crashNotes(resultOf({ crash: false, manifests: undefined }))).toEqual([]);
+    expect(crashNotes(resultOf({ crash: false }))).toEqual([]);
+    expect(crashNotes(resultOf({ failovers: 1 }))).toEqual([]);
   });
 
   test('differs in its faults for compare and trend', () => {

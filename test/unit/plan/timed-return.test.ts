@@ -7,8 +7,8 @@ import {
   refuseUnsupportedFault,
   withoutUnsupportedHolds,
 } from '../../../src/source/target/fault-needs.ts';
-import { faultSequence } from '../../../src/topology/fault-list.ts';
 import { sentinelTopology } from '../../../src/topology/replication/replication.ts';
+import { listOf } from '../topology/listed-faults.ts';
 
 const defaults = { seed: 1, provider: 'kind', traits: {} };
 const resolved = (text) => resolvePlan(parsePlan(text, 'plan.yaml'), emptySource, defaults);
@@ -27,7 +27,7 @@ test.each([
   [{ name: 'master-delete' }, undefined],
 ])('%j and its stored plan begin with the return %s', (faults, when) => {
   for (const plan of [planOf(faults), resolved(formatPlan(planOf(faults)))])
-    expect(faultSequence(plan, sentinelTopology, []).stepOf(1).return).toBe(when);
+    expect(listOf(plan, sentinelTopology).steps[0].return).toBe(when);
 });
 
 test.each([
@@ -54,5 +54,5 @@ test("a Deployment's pod can only return at once", () => {
   const adjusted = (faults) => withoutUnsupportedHolds(planOf(faults), servers).plan;
   expect(() => adjusted(deletion('during-election'))).toThrow('leave return: during-election out');
   expect(adjusted(deletion('before-election')).faults.steps).toMatchObject([{ hold: 'none' }]);
-  expect(faultSequence(adjusted({}), sentinelTopology, []).stepOf(1).return).toBeUndefined();
+  expect(listOf(adjusted({}), sentinelTopology).steps[0].return).toBeUndefined();
 });

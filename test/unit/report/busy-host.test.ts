@@ -13,6 +13,7 @@ import { summaryMarkdown } from '../../../src/report/summary-markdown.ts';
 import { plainText } from '../../../src/report/text/terminal-lines.ts';
 import { objectsOf } from '../../../src/source/source.ts';
 import { findingOf, reportOf } from '../action/report.ts';
+import { listOf } from '../topology/listed-faults.ts';
 import { decidedButStalled, stalledHost } from './busy-host.ts';
 
 const outputsOf = (report) => [
@@ -95,7 +96,7 @@ describe('the flag that is advised for more faults', () => {
     [{ minutes: '1' }, steps, 'minutes'],
     [{ beside: 'process-kill' }, '', 'failovers'],
   ])('is accepted and adds faults, for %j %j', (given, file, flag) => {
-    const amount = ({ faults }) => faults.minutes ?? leastFaults(faults, 1);
+    const amount = (one) => one.faults.minutes ?? leastFaults(listOf(one));
     const plan = planOf(given, file);
     expect(moreFaultsAdvice(plan)).toContain(`--${flag}`);
     expect(amount(planOf({ ...given, [flag]: '9' }, file))).toBeGreaterThan(amount(plan));

@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { SnapshotEvent } from '../../../src/model/event/fault.ts';
 import { type FaultPlan, stepsOf } from '../../../src/model/fault-step.ts';
-import { losesDataOnRestart, plainDelete } from '../../../src/topology/fault-list.ts';
+import { losesDataOnRestart } from '../../../src/topology/fault-list.ts';
 import { sentinelTopology as sentinel } from '../../../src/topology/replication/replication.ts';
 import { advance, emptyWorld, livePods } from '../../../src/topology/state.ts';
 import { predecessors } from '../../../src/topology/successor.ts';
 import { plan } from '../checker/script-plan.ts';
+import { listedFaults } from './listed-faults.ts';
 import { podOf, serverView, unreachable } from './replication-world.ts';
 
 /** Goal: each kind of event changes what it is about and nothing else, and pods are told apart as Kubernetes does. */
@@ -81,10 +82,10 @@ describe('a server that may lose data on restart', () => {
     const events = [event({ mayForget: true })];
     const told = (steps: FaultPlan['steps']) => {
       const faults = { ...plan.faults, failovers: null, ...(steps && { steps }) };
-      return plainDelete({ ...plan, faults }, sentinel, events);
+      return listedFaults({ ...plan, faults }, sentinel, events).map(({ hold }) => hold);
     };
-    expect(told([])).toBe(1);
-    expect(told(stepsOf(plan.faults))).toBeNull();
+    expect(told([])).toEqual(['none', 'auto', 'auto']);
+    expect(told(stepsOf(plan.faults))).toEqual(['auto']);
   });
 });
 

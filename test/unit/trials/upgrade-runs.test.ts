@@ -12,6 +12,7 @@ import type { PlannedUpgrade } from '../../../src/run/upgrade-from-base.ts';
 import { failuresOf } from '../../../src/trials/trial.ts';
 import { runUpgrade } from '../../../src/trials/upgrade-runs.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
+import { listOf } from '../topology/listed-faults.ts';
 
 type Outcome = Report & { readonly failure?: Error };
 
@@ -55,7 +56,7 @@ async function decide(outcomes: readonly Outcome[], facts: Partial<PlannedUpgrad
         const reportDir = join(root, name);
         const report = outcomes[runs.length] ?? expect.unreachable('one run too many');
         runs.push(
-          `${faultsText({ faults, provider: { name: 'kind' } })}${faults.skipsOwnRestart ? ' alone' : ''}`,
+          `${faultsText(listOf({ ...plan, faults }))}${faults.skipsOwnRestart ? ' alone' : ''}`,
         );
         mkdirSync(reportDir);
         return { name, report, failure: report.failure ?? null, reportDir };

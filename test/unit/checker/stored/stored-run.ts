@@ -8,6 +8,7 @@ import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import type { Report } from '../../../../src/model/report.ts';
 import { migrateEvents } from '../../../../src/stored/migrate.ts';
+import { withFaultList } from '../../../../src/stored/stored-fault-list.ts';
 
 /**
  * Passing runs of the embedded provider (seed 7, 40 requests a second), whole report folders each: two failovers
@@ -62,7 +63,7 @@ function unpacked(file: string): StoredRun {
 }
 
 export function runOfFiles(files: StoredRun['files']): StoredRun {
-  const report = JSON.parse(files['report.json'] ?? '') as Report;
+  const report = withFaultList(JSON.parse(files['report.json'] ?? '') as Report);
   return {
     files,
     report,

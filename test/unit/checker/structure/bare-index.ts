@@ -8,6 +8,7 @@ import type { NodeView } from '../../../../src/model/view.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import type { CheckViolation } from '../../../../src/topology/state.ts';
 import type { Topology } from '../../../../src/topology/topology.ts';
+import { listOf } from '../../topology/listed-faults.ts';
 import { podOf } from '../../topology/replication-world.ts';
 import { plan } from '../script-plan.ts';
 import { runIndexOf } from '../small-index.ts';
@@ -81,6 +82,7 @@ export function bareIndex(events: readonly RunEvent[], change: Partial<RunIndex>
     timing: { ...empty.timing, recoveryMs: 30_000, stableMs: 10_000, silenceMs: 5000 },
     endUs: us(100),
     coverage: looked,
+    ...(change.plan && { faultList: listOf(change.plan) }),
     ...change,
   };
 }

@@ -175,7 +175,11 @@ test('a run with other settings is not comparable, and the difference is named',
   expect(incomparable(base, other)).toBe('hold is auto there and none here');
   const { faults } = base.plan;
   const steps = [{ ...stepsOf(faults)[0], fault: 'partition' as const }];
-  const stepped = { ...base, plan: { ...base.plan, faults: { ...faults, steps } } };
+  const stepped = {
+    ...base,
+    plan: { ...base.plan, faults: { ...faults, steps } },
+    faultList: { ...base.faultList, steps },
+  };
   expect(incomparable(base, stepped)).toBe('fault is master-delete there and partition here');
   // the longest outage of many faults is longer than that of one
   const often = { ...base, plan: { ...base.plan, faults: { ...faults, repetitions: 20 } } };

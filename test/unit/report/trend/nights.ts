@@ -1,5 +1,6 @@
 import type { Report } from '../../../../src/model/report.ts';
 import { faultOf, findingOf, reportOf } from '../../action/report.ts';
+import { listOf } from '../../topology/listed-faults.ts';
 
 export interface NightOptions extends Partial<Pick<Report, 'verdict' | 'clients' | 'warnings'>> {
   readonly seed?: number;
@@ -16,15 +17,17 @@ const base = reportOf();
 export function nightReport(day: number, options: NightOptions = {}): Report {
   const { seed = 1, promotionsMs = [4000], lost = 0, verdict = 'pass', clients } = options;
   const startedAt = new Date(Date.UTC(2026, 0, day, 3, seed)).toISOString();
+  const plan = {
+    ...base.plan,
+    setup: { ...base.plan.setup, ...options.setup },
+    faults: { ...base.plan.faults, ...options.faults },
+  };
   return {
     ...base,
     run: { ...base.run, id: `r${day}s${seed}`, seed, startedAt },
     environment: { ...base.environment, ...options.environment },
-    plan: {
-      ...base.plan,
-      setup: { ...base.plan.setup, ...options.setup },
-      faults: { ...base.plan.faults, ...options.faults },
-    },
+    plan,
+    faultList: listOf(plan),
     verdict,
     reasons: verdict === 'pass' ? [] : ['the reason'],
     checks: [findingOf({ id: 'counter-continuity' })],

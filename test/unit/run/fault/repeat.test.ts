@@ -9,6 +9,7 @@ import {
   repeatMissedReturn,
   repeatUndecided,
 } from '../../../../src/run/fault/repeat.ts';
+import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
 import { plan, victim } from '../../checker/script-plan.ts';
 
 /** @param needs how many repeats each undecided fault needs, by its number */
@@ -21,6 +22,7 @@ async function run(
   const injected: string[] = [];
   const context = {
     plan: { ...plan, faults: { ...plan.faults, ...faults } },
+    topology: clusterTopology,
     recorder: { events, record: (body: EventBody) => events.push(body) },
     progress: { say: () => {} },
   } as unknown as RepeatContext;
@@ -85,7 +87,7 @@ test('faults that overlap are repeated together, apart from their first attempt'
 
 test('a crash is repeated only on a container that was not killed before', async () => {
   const after = (uid) =>
-    run({ 1: 1, 2: 1 }, { attempts: 3, crash: true }, {}, [
+    run({ 1: 1, 2: 1 }, { attempts: 3, failovers: null, defaultCrash: true }, {}, [
       { kind: 'fault', faultId: 'f2', name: 'process-kill', targets: [{ ...victim, uid }] },
     ]);
   expect(await after(victim.uid)).toMatchObject({

@@ -2,10 +2,11 @@ import { expect, test } from 'vitest';
 import { lossWindow } from '../../../../../src/checker/data/loss-window.ts';
 import { builtFaults, findFault } from '../../../../../src/fault/catalogue.ts';
 import { InfrastructureError } from '../../../../../src/model/errors.ts';
-import { hasSnapshotRule } from '../../../../../src/model/fault-step.ts';
+import { mayReturnToSnapshot } from '../../../../../src/model/fault-step.ts';
 import { recordLastSnapshot } from '../../../../../src/run/fault/disk/durability.ts';
-import { victim } from '../../../checker/script-plan.ts';
+import { plan, victim } from '../../../checker/script-plan.ts';
 import { indexedFault, runIndexOf } from '../../../checker/small-index.ts';
+import { listOf } from '../../../topology/listed-faults.ts';
 
 /** The recorded times of a snapshot, 100 s into a run whose server started at 70 s. */
 async function recorded({ save = '300 100', aof = 0, loss = 'window', maySave = true, id = 'f2' }) {
@@ -49,10 +50,17 @@ const suddenDeaths = [
   'all-reboot',
 ];
 
-test('the rule covers every sudden death, and only with faults.crash', () => {
-  const covered = (faults) =>
-    builtFaults.filter((name) => hasSnapshotRule(faults, findFault(name)));
-  expect([covered({ crash: true }), covered({})]).toEqual([suddenDeaths, []]);
+test('the rule covers every named sudden death, and only with a written faults.crash', () => {
+  const covered = (given) =>
+    builtFaults.filter((name) => {
+      const [step] = listOf({ ...plan, faults: { ...plan.faults, name, ...given } }).steps;
+      return mayReturnToSnapshot(step, findFault(name));
+    });
+  expect([{ crash: true }, { defaultCrash: true }, {}].map(covered)).toEqual([
+    suddenDeaths,
+    [],
+    [],
+  ]);
 });
 
 test.each(suddenDeaths)('the loss window of %s begins at a recorded snapshot', (name) => {

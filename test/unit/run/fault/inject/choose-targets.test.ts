@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../../src/model/errors.ts';
 import { NoFaultTarget } from '../../../../../src/run/context.ts';
 import { aimOf, chooseTargets } from '../../../../../src/run/fault/inject/choose-targets.ts';
+import { listOf } from '../../../topology/listed-faults.ts';
 
 const injected = { kind: 'fault', faultId: 'f1', stage: 'injected' };
 const fault = {
@@ -20,8 +21,13 @@ test.each([
 });
 
 test.each([
-  ["the appended crash hits the first fault's shard", 'process-kill', {}, null],
-  ['the plain delete hits the next shard', 'master-delete', {}, { kind: 'each-master' }],
+  ["the default crash hits the first fault's shard", 'process-kill', {}, null],
+  [
+    'a second deletion hits the next shard',
+    'master-delete',
+    { crash: false, failovers: 2 },
+    { kind: 'each-master' },
+  ],
   [
     'a chosen kill hits the next shard',
     'process-kill',
@@ -35,5 +41,6 @@ test.each([
     setup: { app: { own: true } },
     topology: { failovers: 1 },
   };
-  expect(aimOf(context, {}, { fault: name, target: null }, 2)).toEqual(aim);
+  const list = listOf({ ...context.plan, setup: {} });
+  expect([list.steps.at(-1).fault, aimOf(context, {}, list, 2)]).toEqual([name, aim]);
 });

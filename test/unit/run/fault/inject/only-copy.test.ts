@@ -130,8 +130,10 @@ describe('deleting a master of an existing set-up', () => {
     ['one of two replicas is in sync', { world: withLinkDown(worldOf(), 1) }],
     ['one of two replicas may be promoted', { world: withPriorityZero(1) }],
     ['it has an append-only file on a claim', durable],
-    ['the fault is named', { ...plain, values: { fault: 'master-delete' } }],
-    ['a step names it', { ...plain, values: { steps: [{ fault: 'master-delete' }] } }],
+    [
+      'the fault is named, and its data may go',
+      { ...plain, values: { fault: 'master-delete', loss: 'any' } },
+    ],
     ['another fault is named', { ...plain, values: { fault: 'all-delete' } }],
     [
       'its disk fails, and the fault is named',
@@ -178,7 +180,9 @@ describe('deleting a master of an existing set-up', () => {
       'aof_last_write_status:err',
       { ...plain, info: 'aof_enabled:1\r\naof_last_write_status:err\r\n' },
     ],
-    ['name the fault', { ...plain, values: { beside: 'replica-delete' } }],
+    ['name the fault', { info: rewriteFailed, values: { beside: 'replica-delete' } }],
+    ['--loss any', { ...plain, values: { fault: 'master-delete' } }],
+    ['--loss any', { ...plain, values: { steps: [{ fault: 'master-delete' }] } }],
   ])('is refused: %s', async (reason, given) => {
     const refusal = refuseDataLoss(contextOf(given));
     await expect(refusal).rejects.toThrow(UsageError);

@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import type { RunEvent } from '../../../src/model/event.ts';
 import type { FaultPlan } from '../../../src/model/fault-step.ts';
 import { clusterTopology } from '../../../src/topology/cluster/cluster.ts';
-import { faultSequence, plainDelete } from '../../../src/topology/fault-list.ts';
 import {
   sentinelTopology,
   standaloneTopology,
 } from '../../../src/topology/replication/replication.ts';
 import { plan } from '../checker/script-plan.ts';
+import { listedFaults, listOf } from './listed-faults.ts';
 
 const snapshot = (mayForget: boolean | null, persists = true) =>
   ({ kind: 'snapshot', stage: 'before', faultId: 'f1', uid: 'a', mayForget, persists }) as RunEvent;
@@ -17,10 +17,13 @@ const usual = {
   faults: { ...plan.faults, failovers: null },
 };
 
-const deletionsOf = (given, topology = sentinelTopology) => {
-  const { length, stepOf } = faultSequence(given, topology, []);
-  return Array.from({ length }, (_, at) => stepOf(at + 1).return ?? stepOf(at + 1).hold);
-};
+const deletionsOf = (given, topology = sentinelTopology) =>
+  listedFaults(given, topology).map((step) => step.return ?? step.hold);
+
+/** The number of the deletion that has lost the plan's hold. */
+const plainDelete = (given, topology, events) =>
+  listedFaults(given, topology, events).findIndex(({ hold }) => hold !== given.faults.hold) + 1 ||
+  null;
 
 test('with Sentinels, the master returns during the election, at once and after the promotion', () => {
   expect(deletionsOf(usual)).toEqual(['during-election', 'none', 'auto']);
@@ -45,7 +48,7 @@ test('is the second fault with Sentinels and an extra one in a cluster', () => {
 
 test.each([false, null])('is one of the three with Sentinels when mayForget is %s', (mayForget) => {
   expect(plainDelete(usual, sentinelTopology, [snapshot(mayForget)])).toBe(2);
-  expect(faultSequence(usual, sentinelTopology, [snapshot(mayForget)]).length).toBe(3);
+  expect(listedFaults(usual, sentinelTopology, [snapshot(mayForget)]).length).toBe(3);
 });
 
 test('is skipped in a cluster with persistence or unknown settings, and without failover', () => {
@@ -77,6 +80,12 @@ test('is skipped on an existing set-up, whose data is real', () => {
 
 test('is not required of reports from versions that always held', () => {
   const { mayForget: _, ...old } = snapshot(null, false) as RunEvent & { mayForget: null };
-  expect(faultSequence(usual, clusterTopology, [old as RunEvent]).length).toBe(1);
-  expect(faultSequence(usual, clusterTopology, [snapshot(true)]).length).toBe(2);
+  expect(listedFaults(usual, clusterTopology, [old as RunEvent]).length).toBe(1);
+  expect(listedFaults(usual, clusterTopology, [snapshot(true)]).length).toBe(2);
+});
+
+test('a default deletion is listed with the hold that its pod allowed', () => {
+  const plain = { kind: 'fault', stage: 'inject', faultId: 'f1', hold: 'none' } as RunEvent;
+  const [first] = listOf(usual, sentinelTopology, [plain]).steps;
+  expect([first?.hold, first?.return]).toEqual(['none', undefined]);
 });

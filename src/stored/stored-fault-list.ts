@@ -1,9 +1,22 @@
 import { defaultFault } from '../model/fault.ts';
-import { faultId } from '../model/fault-step.ts';
-import type { Report } from '../model/report.ts';
+import { type FaultList, faultId } from '../model/fault-step.ts';
+import type { EvidenceFile, Report } from '../model/report.ts';
 import { topologyOf } from '../topology/catalogue.ts';
 import { asInjected, expandFaults } from '../topology/fault-list.ts';
+import { sha256OfValue } from './evidence-files.ts';
 import { migrateReport } from './migrate.ts';
+
+export const faultListPart = 'report.json#/faultList';
+
+export function faultListDigest(list: FaultList): EvidenceFile {
+  return { file: faultListPart, sha256: sha256OfValue(list) };
+}
+
+/** The list as its run wrote it. Without one, the checker derives it from the plan and the events. */
+export function writtenFaultList({ faultList, evidence }: Report): FaultList | null {
+  const digest = evidence?.find(({ file }) => file === faultListPart);
+  return faultList && digest?.sha256 === sha256OfValue(faultList) ? faultList : null;
+}
 
 /**
  * Gives a report of a release up to 1.8.0 its list of faults. Its plan has no `defaultCrash`, so only
