@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- crash`: the median wall time of three default runs with `--crash` on embedded,
- * relative to those without. Needs an otherwise idle machine; exits with 1 above a limit.
+ * relative to those with `--crash=false`. Needs an otherwise idle machine; exits with 1 above a limit.
  */
 import { median } from '../test/support/performance/figure.ts';
 import { ownCli, timedRun } from './beside-release.ts';
@@ -21,7 +21,7 @@ for (const [topology, maxRatio] of Object.entries(maxRatios)) {
   const withCrash: number[] = [];
   for (const seed of seeds) {
     const flags = ['--topology', topology, '--seed', seed];
-    without.push(await secondsOf(flags));
+    without.push(await secondsOf([...flags, '--crash=false']));
     withCrash.push(await secondsOf([...flags, '--crash']));
   }
   const ratio = median(withCrash) / median(without);

@@ -24,7 +24,7 @@ async function measure(servers: number): Promise<Record<string, number>> {
   const reportDir = join(dir, `report-${servers}`);
   writeFileSync(manifests, shipped.replace('replicas: 6', `replicas: ${servers}`));
   const run = await runSampled([
-    ...['run', '--provider', 'embedded', '--manifests', manifests],
+    ...['run', '--provider', 'embedded', '--manifests', manifests, '--crash=false'],
     ...['--cluster-replicas', '1', '--client', 'none', '--seed', '1', '--report-dir', reportDir],
   ]);
   if (run.exitCode !== 0) throw new Error(`exit ${run.exitCode}:\n${run.output}`);

@@ -17,8 +17,8 @@ import { latestMs } from '../support/timelines.ts';
 import { checkedAgain } from './support/checked-again.ts';
 
 /**
- * Goal: the main job, as `npm start` does it, on the embedded provider: one held master delete under
- * load; and the bundle does it with Node alone. Method: run the tool that was built from the source once,
+ * Goal: the main job, as `npm start` does it, on the embedded provider: a held master delete and a crash
+ * under load; and the bundle does it with Node alone. Method: run the tool that was built from the source once,
  * far from any node_modules, then read the report as a user would.
  */
 describe('the default run, of the bundle without node_modules', () => {
@@ -37,7 +37,8 @@ describe('the default run, of the bundle without node_modules', () => {
     expect(result.stderr + result.stdout).toContain('PASS');
     expect(result.exitCode).toBe(0);
     expect(stored.report).toMatchObject({ verdict: 'pass', schemaVersion: 1, run: { seed: 7 } });
-    const [fault] = stored.report.faults;
+    const [fault, crash] = stored.report.faults;
+    expect(crash).toMatchObject({ name: 'process-kill', verdict: 'pass' });
     expect(fault).toMatchObject({ name: 'master-delete', mode: 'promoted' });
     expect(fault?.newIp).not.toBe(fault?.oldIp);
     expect(fault?.newIp).toMatch(/^\d+\.\d+\.\d+\.\d+$/);
@@ -67,7 +68,7 @@ describe('the default run, of the bundle without node_modules', () => {
 
   test('lists every check of the topology with expected, observed and evidence', () => {
     const ofCluster = checkIds.slice(0, checkIds.indexOf('auth-enforced'));
-    expect(stored.report.checks.map(({ id }) => id)).toEqual(ofCluster);
+    expect([...new Set(stored.report.checks.map(({ id }) => id))]).toEqual(ofCluster);
     for (const check of stored.report.checks) {
       expect(check.verdict, check.id).toBe('pass');
       expect(check.expected, check.id).not.toBe('');

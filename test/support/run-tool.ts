@@ -50,6 +50,20 @@ export interface ToolResult {
 }
 
 /**
+ * Most tests are not about the crash, and need not pay for it. A plan file decides for itself, and
+ * so does a test that passes `--crash` or keeps the whole default run.
+ */
+function leavesCrashOut(
+  { program, withDefaultClient }: Pick<Workspace, 'program' | 'withDefaultClient'>,
+  [command, ...rest]: readonly string[],
+): boolean {
+  if (withDefaultClient || (command !== 'run' && command !== 'fix')) return false;
+  const decides = rest.some((word) => /^--(crash|fault$|base$)/.test(word));
+  const hasPlan = rest.some((word, at) => /\.ya?ml$/.test(word) && !rest[at - 1]?.startsWith('-'));
+  return !decides && !hasPlan && rest.includes('--provider') && program === toolProgram();
+}
+
+/**
  * In a session of its own: Linux first shares the processors among sessions (sched_autogroup_enabled). Several runs
  * in the session of the tests have one run's share together, and starve while all others have enough.
  */
@@ -62,7 +76,8 @@ export function startTool(
 ): { child: ChildProcess; result: Promise<ToolResult> } {
   const [command, ...rest] = args;
   const isAsGiven = command !== 'run' || workspace.withDefaultClient || rest.includes('--client');
-  const all = isAsGiven ? args : [command, '--client', 'none', ...rest];
+  const own = isAsGiven ? args : [command, '--client', 'none', ...rest];
+  const all = leavesCrashOut(workspace, args) ? own.toSpliced(1, 0, '--crash=false') : own;
   // Another program may be an earlier release, which does not know the flag.
   const isVerbose =
     !workspace.withDefaultOutput &&

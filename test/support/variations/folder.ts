@@ -66,6 +66,7 @@ export function flagsOf(design: Design, dir: string): string[] {
     design.isOnlyRedis && ['--only-redis'],
     design.isLossStrict && ['--loss', 'strict'],
     isCrash ? ['--crash'] : row !== 'held-delete' && !design.returns && ['--fault', entry.fault],
+    !isCrash && design.returns && ['--crash=false'],
     entry.hold === 'none' && ['--hold', 'none'],
     /^(node|zone)-/.test(row) && ['--zones', '3'],
     outageBudgetSeconds && ['--outage-budget', `${outageBudgetSeconds}s`],

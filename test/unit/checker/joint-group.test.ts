@@ -130,7 +130,7 @@ test.each([
   const steps = [...run.plan.faults.steps, { overlap: true, when: 'gone' }];
   const plan = { ...run.plan, faults: { ...run.plan.faults, steps } };
   const group = [{ ...first, targets }, deleted('f2', 1, 15), deleted('f3', 0, 15.05)];
-  expect(windowsOf({ ...run, plan, faults: group }, group[0])[0].fromUs).toBe(us(seconds));
+  expect(windowsOf({ ...run, plan, faultList: { ...run.faultList, steps }, faults: group }, group[0])[0].fromUs).toBe(us(seconds));
 });
 
 test('each master has one window until the recovery, and none with --loss strict', () => {
