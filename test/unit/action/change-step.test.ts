@@ -276,23 +276,26 @@ test('an upgrade that changes the password runs without the client libraries', a
 
 describe('provider.confine', () => {
   const confined = { 'plan.yaml': `${plan}provider: {confine: true}\n` };
-  const open = { 'plan.yaml': plan };
+  const open = { 'plan.yaml': `${plan}provider: {confine: false}\n` };
 
   test.each([
     ['the base', confined, open, true],
     ['the change', open, confined, true],
-    ['neither', open, open, undefined],
+    ['neither', open, open, false],
   ])('in the plan of %s decides for all runs', async (_, old, next, confine) => {
     const { runs, log } = await pullRequest({ ...shop, ...old }, { ...related, ...next });
     expect(runs.map(({ provider }) => provider.confine)).toEqual([confine, confine]);
     expect(log.includes('only turns the field off')).toBe(old === confined);
   });
 
-  test('a change that only turns it off passes without a run, and with a warning', async () => {
-    const { outcome, runs, log } = await pullRequest({ ...shop, ...confined }, open);
-    expect([outcome, runs]).toEqual(['success', []]);
-    expect(log).toMatch(/^::warning .*weakens the plan/m);
-  });
+  test.each([confined, { 'plan.yaml': plan }])(
+    'a change that only turns it off passes without a run, and with a warning (%#)',
+    async (old) => {
+      const { outcome, runs, log } = await pullRequest({ ...shop, ...old }, open);
+      expect([outcome, runs]).toEqual(['success', []]);
+      expect(log).toMatch(/^::warning .*weakens the plan/m);
+    },
+  );
 });
 
 test('a master outside the cluster ends the check, even if inconclusive runs are tolerated', async () => {

@@ -8,6 +8,7 @@ import { chooseRows } from '../../../src/run/suite/choice.ts';
 import { readFacts } from '../../../src/run/suite/facts.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
 import { type FakeRunner, openRunner } from '../action/runner.ts';
+import { listOf } from '../topology/listed-faults.ts';
 import { unpackReleased } from './released-fixture.ts';
 
 const cwd = process.cwd();
@@ -49,10 +50,11 @@ describe.each(
     return { plan: await planFrom(planPath, source, 'kind'), only: suite?.only ?? null };
   }
 
-  test('the required check plans the same faults', async () => {
+  test('the required check plans the same faults, and the default crash', async () => {
     const { plan } = await stepOf('redis-chaos', 'redis-chaos', { base: 'HEAD^1' });
-    expect(plan.faults).toEqual(JSON.parse(read('faults.json')).run);
-    expect(faultsText(plan)).toBe(faults);
+    const { defaultCrash, ...given } = plan.faults;
+    expect(given).toEqual(JSON.parse(read('faults.json')).run);
+    expect(faultsText(listOf(plan))).toBe(defaultCrash ? `${faults}, process-kill` : faults);
     // A change that only lengthens the outage therefore keeps its exit code.
     expect(plan.assert.blockRegressions ?? false).toBe(false);
   });

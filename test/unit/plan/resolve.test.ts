@@ -70,6 +70,7 @@ describe('resolvePlan', () => {
       },
       faults: {
         name: 'master-delete',
+        defaultCrash: true,
         hold: 'auto',
         awayMs: null,
         graceSeconds: null,

@@ -75,7 +75,7 @@ describe('a master with only snapshots, after a plain delete', () => {
 
   test.each([
     ['keeps its warning', {}, ['master-without-persistence']],
-    ['gets a note without faults.crash', { crash: false }, ['note']],
+    ['keeps it without a crash', { crash: false }, ['master-without-persistence']],
     ['is cleared by a kill', { second: 'process-kill' }, []],
     ['may be a cache', { loss: 'any' }, []],
   ])('%s', (_, options, expected) => {

@@ -14,6 +14,7 @@ import { setupName, sideBySide } from '../../../../src/report/compare/side-by-si
 import { beyondTheRun } from '../../../../src/report/text/projection-text.ts';
 import { compareSetups } from '../../../../src/stored/compare-folders.ts';
 import { scriptRun } from '../../checker/script.ts';
+import { listOf } from '../../topology/listed-faults.ts';
 
 const evidence = scriptRun({});
 const healthy = buildReport({
@@ -174,7 +175,9 @@ describe('compare', () => {
 
   test('refuses different faults, and a base of several set-ups', () => {
     const plan = { ...slow.plan, faults: { ...slow.plan.faults, name: 'stall' as const } };
-    expect(() => compare([quick], { ...slow, plan }, true)).toThrow(/under the same faults/);
+    expect(() => compare([quick], { ...slow, plan, faultList: listOf(plan) }, true)).toThrow(
+      /under the same faults/,
+    );
     expect(() => compare([quick, slow], slow, true)).toThrow(/several set-ups/);
   });
 });

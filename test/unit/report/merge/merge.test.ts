@@ -8,6 +8,7 @@ import { mergeReports } from '../../../../src/report/merge/merge.ts';
 import { countsText, mergedMarkdown } from '../../../../src/report/merge/merged-markdown.ts';
 import { mergedPage } from '../../../../src/report/merge/merged-page.ts';
 import { faultOf, findingOf, reportOf } from '../../action/report.ts';
+import { listOf } from '../../topology/listed-faults.ts';
 
 /** Goal: many runs read as one, whatever the order in which their artifacts came. */
 function run(seed: number, verdict: Verdict = 'pass', outageMs = 8000 + seed): Report {
@@ -148,7 +149,9 @@ test('a plan with steps is named by their faults', () => {
   const [step] = stepsOf(one.plan.faults);
   const steps = (['partition', 'process-kill'] as const).map((fault) => ({ ...step, fault }));
   const plan = { ...one.plan, faults: { ...one.plan.faults, steps } };
-  const faults = mergeReports([{ ...one, plan }, run(2)]).runs.map(({ fault }) => fault);
+  const faults = mergeReports([{ ...one, plan, faultList: listOf(plan) }, run(2)]).runs.map(
+    ({ fault }) => fault,
+  );
   expect(faults).toEqual(['partition, process-kill', 'master-delete']);
 });
 

@@ -8,6 +8,8 @@ import { summaryMarkdown } from '../../../../src/report/summary-markdown.ts';
 import { summaryText } from '../../../../src/report/summary-text.ts';
 import { type LeaveOutContext, leaveOutRemaining } from '../../../../src/run/fault/leave-out.ts';
 import { openRecorder } from '../../../../src/run/watch/recorder.ts';
+import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
+import { listOf } from '../../topology/listed-faults.ts';
 import { recordedFault, recordedHistory } from './recorded-fault.ts';
 
 const broken = recordedFault('no-rewrite');
@@ -20,7 +22,11 @@ async function asked({ report, events }: typeof broken, faults: Partial<FaultPla
   const plan = { ...report.plan, faults: { ...report.plan.faults, failovers: null, ...faults } };
   const { topology } = report.environment;
   const context = { plan, recorder, state: {}, setup: { topology }, progress: { say: () => {} } };
-  const isLeftOut = await leaveOutRemaining(context as unknown as LeaveOutContext, 1, 3);
+  const isLeftOut = await leaveOutRemaining(
+    context as unknown as LeaveOutContext,
+    1,
+    listOf(plan, sentinelTopology),
+  );
   return { isLeftOut, evidence: { plan, topology, events: recorder.events, operations: [] } };
 }
 

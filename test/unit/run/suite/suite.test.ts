@@ -15,6 +15,7 @@ import {
 } from '../../../../src/run/suite/choice.ts';
 import { runRows } from '../../../../src/run/suite/rows.ts';
 import { faultOf, reportOf } from '../../action/report.ts';
+import { listOf } from '../../topology/listed-faults.ts';
 import { calmContext, installed, runnerWith } from '../jobs/scripted-jobs.ts';
 
 const workload = (kind: string, spec: object = {}): KubeObject => ({
@@ -60,7 +61,7 @@ describe('the choice of rows', () => {
     const facts = { servers: [workload('StatefulSet', { replicas: 3 })], canFailOver: true };
     const rows = rowsOf({ claims: ['majority'] }, facts, groups);
     expect(
-      rows.map(({ claimed, obstacle, plan }) => [claimed, obstacle, faultsText(plan)]),
+      rows.map(({ claimed, obstacle, plan }) => [claimed, obstacle, faultsText(listOf(plan))]),
     ).toEqual([
       [true, null, 'master-delete, replica-delete, master-delete'],
       [true, null, 'master-delete, master-delete'],
@@ -190,7 +191,8 @@ describe('the choice of rows', () => {
 
   describe('a failover before the fault', () => {
     const lived = ['rolling-restart', 'all-delete'];
-    const faultsOf = (rows: readonly PlannedRow[]) => rows.map(({ plan }) => faultsText(plan));
+    const faultsOf = (rows: readonly PlannedRow[]) =>
+      rows.map(({ plan }) => faultsText(listOf(plan)));
 
     test('precedes rolling-restart and all-delete, once, and counts for their cost', () => {
       const rows = rowsOf({}, { canFailOver: true, failovers: 3 }, [...lived, 'stall']);
