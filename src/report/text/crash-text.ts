@@ -42,7 +42,10 @@ export function failedFaultsSuffix(report: Report): string {
 
 export function failsOnlyInCrash({ faultList, faults }: Report): boolean {
   const failed = faults.filter(({ verdict }) => verdict === 'fail');
-  return failed.length > 0 && failed.every(({ id }) => killsAsCrash(stepOfFault(faultList, id)));
+  return (
+    failed.length > 0 &&
+    failed.every(({ name }) => name === faultList.steps.find(killsAsCrash)?.fault)
+  );
 }
 
 export function hasCrashed({ faults }: Report): boolean {

@@ -6,6 +6,7 @@ import { recordingsFolder } from '../../../../scripts/known-bad/recordings.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Report } from '../../../../src/model/report.ts';
 import { readHistory } from '../../../../src/stored/read-history.ts';
+import { withFaultList } from '../../../../src/stored/stored-fault-list.ts';
 
 function filesOf(name: string): Readonly<Record<string, string>> {
   const packed = readFileSync(join(recordingsFolder, `${name}.json.br`));
@@ -33,6 +34,6 @@ export function recordedFault(name: string): {
   const lines = (files['events.ndjson'] ?? '').trimEnd().split('\n');
   const events = lines.map((line) => JSON.parse(line) as RunEvent);
   const drainAt = events.findIndex((event) => event.kind === 'phase' && event.name === 'drain');
-  const report = JSON.parse(files['report.json'] ?? '') as Report;
+  const report = withFaultList(JSON.parse(files['report.json'] ?? '') as Report);
   return { report, events: events.slice(0, drainAt) };
 }

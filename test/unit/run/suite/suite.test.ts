@@ -201,7 +201,7 @@ describe('the choice of rows', () => {
         'stall',
         'master-delete, all-delete',
       ]);
-      expect(rows.map(({ plan }) => leastFaults(plan.faults, 3))).toEqual([2, 1, 2]);
+      expect(rows.map(({ plan }) => leastFaults(listOf(plan)))).toEqual([2, 1, 2]);
       expect(rows[0]?.plan.faults.steps?.[0]?.hold).toBe('auto');
       expect(rows[0]?.cost).toBeGreaterThan(rowsOf({}, {}, lived)[0]?.cost ?? Infinity);
     });

@@ -68,7 +68,7 @@ function afterDelete(given: Case) {
   const context = {
     recorder,
     clock,
-    plan: { ...plan, faults: { ...plan.faults, crash: given.crash } },
+    plan: { ...plan, faults: { ...plan.faults, name, crash: given.crash } },
     observer: { ask },
     state: {},
     signal: new AbortController().signal,
