@@ -39,7 +39,7 @@ const verdictSteps: Readonly<Record<(typeof verdictStepIds)[number], string>> = 
   claims: 'Unavailability is excused after a fault that --claims does not cover.',
   'earlier-damage': 'A failure is inconclusive if it follows from an excused one.',
   'refused-connection':
-    'A pod that does not run is inconclusive if provider.confine refused its connection.',
+    'A failure is inconclusive if a connection that provider.confine refused, or a Service that was not exposed, explains it.',
   'snapshot-changes': 'A failure is inconclusive if what init --snapshot changed may explain it.',
   repeat: 'An inconclusive result does not count if another attempt at the fault decided it.',
   'expected-failure': 'A failure that --must-fail asks for is excused.',

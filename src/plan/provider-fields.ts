@@ -93,8 +93,9 @@ export const providerFields = {
     flag: 'confine',
     placeholder: null,
     codec: flag(),
-    defaultText: 'false; true for a restore drill',
-    description: 'refuse every connection from a pod to an address outside the test cluster',
+    defaultText: 'true on kind; a restore drill is always confined',
+    description:
+      'refuse every connection from a pod to an address outside the test cluster; on kind that is the default, and false allows them',
     of: (plan) => plan.provider.confine ?? null,
   }),
   kubeconfig: field({
@@ -180,7 +181,7 @@ export const providerFields = {
     codec: listOf(choice(exposables)),
     defaultText: null,
     description:
-      'kubeconfig: give your internal app or the shipped Redis Services a LoadBalancer; app also opens the built-in page (repeatable)',
+      'kubeconfig: app sends the load through a LoadBalancer and opens the built-in page; redis lets every other Service be a LoadBalancer or NodePort (repeatable)',
     of: (plan) => plan.provider.expose ?? [],
   }),
 };

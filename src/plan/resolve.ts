@@ -63,12 +63,13 @@ export function withGuardsOf(plan: Plan, ...others: readonly Plan[]): Plan {
   const all = [...others, plan];
   const drills = all.flatMap(({ setup }) => setup.drill ?? []);
   const held = [...new Set(drills.flatMap((drill) => drill.held))];
+  const { confine: _, ...provider } = plan.provider;
+  const wishes = all.map((one) => one.provider.confine);
+  // The strictest wins: a request, then the default, then the opt-out.
+  const confine = [true, undefined, false].find((wish) => wishes.includes(wish));
   return {
     ...plan,
-    provider: {
-      ...plan.provider,
-      ...(all.some((one) => one.provider.confine) && { confine: true }),
-    },
+    provider: { ...provider, ...(confine !== undefined && { confine }) },
     setup: { ...plan.setup, ...(drills.length > 0 && { drill: { held } }) },
   };
 }
@@ -80,6 +81,9 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
   const existing = values.existing ?? (assertOnly && provider === 'kubeconfig' && !own);
   const shipped = !own && !existing;
   const clients = clientsOf(values, shipped);
+  // Without a LoadBalancer, only a pod reaches the app through its Service.
+  const staysInside = provider === 'kubeconfig' && !assertOnly && !values.expose?.includes('app');
+  const generators = values.generators ?? (staysInside ? 1 : undefined);
   return {
     provider: {
       name: provider,
@@ -91,7 +95,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       nodeImage: values.nodeImage ?? null,
       kindVersion: values.kindVersion ?? null,
       ...(provider === 'kind' && values.reuseCluster && { reuseCluster: values.reuseCluster }),
-      ...(values.confine && { confine: true }),
+      ...(values.confine !== undefined && { confine: values.confine }),
       kubeconfig: values.kubeconfig ?? null,
       context: values.context ?? null,
       allowContext: values.allowContext ?? null,
@@ -148,7 +152,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       port: values.port ?? null,
       path: values.path ?? null,
       key: values.key ?? null,
-      ...(values.generators && { generators: values.generators }),
+      ...(generators && { generators }),
       ...(values.through && { through: values.through }),
       ...(values.waitReplicas && { waitReplicas: values.waitReplicas }),
       ...(values.loadPods && { pods: values.loadPods }),

@@ -51,7 +51,7 @@ export const workloadFields = {
     flag: 'generators',
     placeholder: 'N',
     codec: integer(1, 64),
-    defaultText: 'none: this process sends the load',
+    defaultText: '1 on kubeconfig without --expose app; otherwise this process sends the load',
     description:
       'send the load from this many pods in the cluster; they share the rate and the requests in flight',
     of: (plan) => plan.load.generators ?? null,

@@ -123,19 +123,6 @@ export interface Releases {
   admit(release: string, objects: readonly KubeObject[], signal: AbortSignal): Promise<void>;
 }
 
-/** For a cluster on which a LoadBalancer may never get an address that this host reaches. */
-export interface WithoutLoadBalancer {
-  /**
-   * Waits until the Service can be reached, or until the evidence says that it will not be.
-   * @returns why it cannot be reached; null when it can, or is no LoadBalancer
-   */
-  whyUnreachable(service: string, signal: AbortSignal): Promise<string | null>;
-  /** The rights that we lack to create and remove these objects, as `VERB RESOURCE`. */
-  missingRights(objects: readonly KubeObject[], signal: AbortSignal): Promise<readonly string[]>;
-  /** Like the provider's `endpoint`, but by port-forward whatever the Service's type. */
-  readonly endpoint: Provider['endpoint'];
-}
-
 /** The bounded file system that each claim gets in a run with a disk fault. */
 export interface DiskOptions {
   readonly sizeBytes: number;
@@ -408,8 +395,11 @@ export interface Provider extends LogReader {
     port: number,
     signal: AbortSignal,
   ): Promise<{ readonly host: string; readonly port: number }>;
-  /** Left out where every LoadBalancer gets an address that this host reaches. */
-  readonly withoutLoadBalancer?: WithoutLoadBalancer;
+  /**
+   * Like `endpoint`, but by port-forward whatever the Service's type. Left out where every
+   * LoadBalancer gets an address that this host reaches.
+   */
+  readonly forwardService?: Provider['endpoint'];
   /**
    * From now on `dispose` heals and closes, but leaves what was created to the user. Its undo stays
    * in the journal, so that `clean` finds it. Has no effect where everything ends with the tool.

@@ -20,7 +20,7 @@ import {
   undefinedKindWarnings,
 } from '../source/target/operator-warnings.ts';
 import { whereOf } from '../source/target/where.ts';
-import { confinementGaps, gapWarning } from './setup/confinement.ts';
+import { confinementGaps, gapWarnings } from './setup/confinement.ts';
 import { disksOf, refuseMissingDisks } from './setup/disks.ts';
 import { readSetup } from './setup/read-setup.ts';
 import { bothSides } from './setup/replace-images.ts';
@@ -51,7 +51,7 @@ export async function checkPlan(
   const where = { ...(await whereOf(given, 'r0', signal)), ...rendered };
   const { plan, setup, steps } = await readSetup(given, 'r0', where, signal);
   const warnings = [
-    ...confinementGaps({ plan, setup, steps }, plan.provider.name).map(gapWarning),
+    ...gapWarnings(plan, confinementGaps({ plan, setup, steps }, plan.provider.name)),
     ...crlfWarnings(setup.objects),
     ...imageWarnings(plan, bothSides(plan, setup).flat()),
     ...(await checkStart(plan, setup, signal)),

@@ -62,6 +62,8 @@ export interface Setup {
   readonly token: string;
   /** What `--pod-patch` merges into our pods; left out without it. */
   readonly podPatch?: PodPatch;
+  /** The user's Services that became ClusterIP, except the one that takes the load. */
+  readonly closedServices?: readonly string[];
   readonly observerService: string;
   /** The observer's pod when it is reached through the API server; null with a Service. */
   readonly observerPod: string | null;

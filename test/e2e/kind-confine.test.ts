@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { openWorkspace, readReport, startTool } from '../support/run-tool.ts';
@@ -48,12 +48,13 @@ spec:
     - {metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
 `;
 
+/** A confined plan does not name the field. */
 function write(dir, confine, setup) {
   mkdirSync(dir, { recursive: true });
   writeFileSync(join(dir, 'redis.yaml'), manifests(setup));
   writeFileSync(
     join(dir, 'plan.yaml'),
-    `provider: {name: kind, confine: ${confine}}\nsetup: {manifests: redis.yaml}\nworkload: {rate: 60}\n`,
+    `provider: {name: kind${confine ? '' : ', confine: false'}}\nsetup: {manifests: redis.yaml}\nworkload: {rate: 60}\n`,
   );
 }
 
@@ -74,15 +75,26 @@ describe.skipIf(lab.missing !== null)('beside production', { tags: 'nightly' }, 
   afterAll(() => void docker('rm', '--force', listener));
   beforeEach(() => expect.poll(() => ask('config', 'resetstat')).toBe('OK'));
 
-  test('a plan without the field reaches it', async () => {
+  test('a plan with confine: false reaches it', async () => {
     using workspace = openWorkspace();
     write(workspace.dir, false);
     const { text } = await tool(workspace, 'run', '--assert-only');
     expect(arrived(), text).toBeGreaterThan(0);
     expect(text).not.toContain('confined');
+    expect(readFileSync(join(workspace.reportDir, 'plan.yaml'), 'utf8')).toContain(
+      'confine: false',
+    );
   });
 
-  test("a Service's own address leads to that Service, even without the field", async () => {
+  test('with no setting, no pod reaches it', async () => {
+    using workspace = openWorkspace();
+    write(workspace.dir, true);
+    const { exitCode, text } = await tool(workspace, 'run', '--assert-only');
+    expect([exitCode, arrived()], text).toEqual([0, 0]);
+    expect(text).toContain(`${address}:6379 from redis-0`);
+  });
+
+  test("a Service's own address leads to that Service, even with confine: false", async () => {
     using workspace = openWorkspace();
     write(workspace.dir, false, { service: `type: LoadBalancer, loadBalancerIP: ${address}` });
     const { exitCode, text } = await tool(workspace, 'run');

@@ -94,7 +94,7 @@ describe.skipIf(lab.missing !== null)('a master outside the cluster', () => {
     afterAll(() => cluster?.close(), 120_000);
     const flags = () => [
       ...['--provider', 'kubeconfig', '--kubeconfig', cluster.kubeconfig],
-      ...['--allow-context', cluster.context, '--generators', '1'],
+      ...['--allow-context', cluster.context],
     ];
 
     test('ends the run, and no hook reaches it', options, () =>
@@ -109,7 +109,7 @@ describe.skipIf(lab.missing !== null)('a master outside the cluster', () => {
   test("is found on kind under a name that begins like a pod's", options, async () => {
     const clusters = () => execFileSync('kind', ['get', 'clusters']).toString();
     const before = clusters();
-    const flags = ['--provider', 'kind', '--node-image', lab.nodeImage];
+    const flags = ['--provider', 'kind', '--node-image', lab.nodeImage, '--confine=false'];
     await expectStopped(flags, 'exec redis-server', 'store-0.production.test');
     expect(clusters()).toBe(before);
   });

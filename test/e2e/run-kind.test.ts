@@ -1,5 +1,5 @@
 import { type ChildProcess, spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
@@ -140,9 +140,9 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     return await runIn(workspace, ['--manifests', path, '--form', 'tool']);
   }
 
-  async function runIn(workspace: Workspace, flags: readonly string[], { hasCloud = true } = {}) {
+  async function runIn(workspace: Workspace, flags: readonly string[]) {
     const namespace = `rkc-run-${++runs}`;
-    if (hasCloud) cloud.serve(namespace);
+    if (flags.includes('--expose')) cloud.serve(namespace);
     const where = ['--kubeconfig', cluster.kubeconfig, '--namespace', namespace];
     const allowed = ['--context', cluster.context, '--allow-context', cluster.context];
     const args = ['run', '--provider', 'kubeconfig', ...where, ...allowed, ...flags];
@@ -177,6 +177,7 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     const refused = await runTool(workspace, args);
     expect(refused.exitCode, refused.stderr).toBe(64);
     const role = parse(/^apiVersion:.*\n(?:.+\n)+/m.exec(refused.stderr)?.[0] ?? '') as KubeObject;
+    expect(refused.stderr).toMatch(/Allow\s+Jobs/);
     expect(role.rules).toContainEqual(expect.objectContaining({ resources: ['jobs'] }));
     const binding = {
       apiVersion: role.apiVersion,
@@ -187,7 +188,6 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     };
     await applyObjects(admin, namespace, [role, binding], signal);
 
-    cloud.serve(namespace);
     rmSync(workspace.reportDir, { recursive: true, force: true });
     const { exitCode, stdout, stderr } = await runForVerdict(workspace, args);
     const output = stderr + stdout;
@@ -221,10 +221,11 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
   }, async () => {
     using workspace = openWorkspace();
     const once = ['--topology', 'sentinel', '--failovers', '1', '--away', '1s'];
-    const { report, exitCode, output } = await runIn(workspace, once, { hasCloud: false });
+    const { report, exitCode, output } = await runIn(workspace, once);
     expect(redChecks(report), output).toEqual([]);
     expect(exitCode, output).toBe(0);
-    expect(report.environment.fidelity.join()).toMatch(/no controller gives .* --generators 1/);
+    expect(report.environment.fidelity.join()).toMatch(/as ClusterIP .* --expose redis/);
+    expect(report.operations.generators?.count).toBe(1);
     expect(report.faults.map(({ mode }) => mode)).toEqual(['promoted']);
     for (const id of ['sentinels-agree', 'no-ghosts', 'endpoint-follows-master'] as const) {
       expect(finding(report, id).verdict, output).toBe('pass');
@@ -234,7 +235,7 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     expect(evidence.join()).toContain('redis-0/sentinel');
   });
 
-  test('--hold none restarts in place; an internal app gets its load by port-forward, without a LoadBalancer', {
+  test('--hold none restarts in place; with --expose app an internal app gets a LoadBalancer for its load', {
     tags: 'nightly',
   }, async () => {
     using workspace = openWorkspace();
@@ -243,7 +244,7 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     writeFileSync(path, text.replace('type: LoadBalancer', 'type: ClusterIP'));
     const { report, exitCode, output } = await runIn(workspace, [
       ...['--manifests', path, '--form', 'tool', '--hold', 'none', '--rate', '100'],
-      ...['--probe', 'http://hit-counter-lb/healthz'],
+      ...['--probe', 'http://hit-counter-lb/healthz', '--expose', 'app'],
     ]);
     expect(redChecks(report), output).toEqual([]);
     expect(exitCode, output).toBe(0);
@@ -251,10 +252,53 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     expect(report.faults.map(({ mode }) => mode)).toEqual(report.faults.map(modeOfPlain));
     expect(report.faults[0]?.newIp).not.toBe(report.faults[0]?.oldIp);
     expect(report.operations.lost).toBe(0);
-    expect(report.environment.fidelity.join()).toContain('by port-forward');
-    const applied = readFileSync(join(workspace.reportDir, 'manifests.yaml'), 'utf8');
-    expect(applied).not.toContain('type: LoadBalancer');
+    expect(report.environment.fidelity.join()).toContain('goes through hit-counter-lb-rkc-load');
+    expect(report.operations.generators).toBeUndefined();
   });
+
+  test.skipIf(!hasHelm)(
+    "with no flag, a chart's LoadBalancer and NodePort become ClusterIP, and a pod sends the load",
+    async () => {
+      using workspace = openWorkspace();
+      const chart = join(workspace.dir, 'open');
+      mkdirSync(join(chart, 'templates'), { recursive: true });
+      writeFileSync(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: open\nversion: 1.0.0\n');
+      const service = (name: string, type: string) => `---
+apiVersion: v1
+kind: Service
+metadata: {name: ${name}}
+spec: {selector: {app: redis}, externalTrafficPolicy: Local, ${type}}
+`;
+      const quota = `---
+apiVersion: v1
+kind: ResourceQuota
+metadata: {name: closed}
+spec: {hard: {services.loadbalancers: '0', services.nodeports: '0'}}
+`;
+      const text = [
+        readFileSync('manifests/standalone.yaml', 'utf8'),
+        service(
+          'wide',
+          'type: LoadBalancer, loadBalancerSourceRanges: [192.0.2.0/24], ports: [{port: 6379}]',
+        ),
+        service('narrow', 'type: NodePort, ports: [{port: 6379, nodePort: 30079}]'),
+        // The API server itself refuses whatever the run would open.
+        quota,
+      ];
+      writeFileSync(join(chart, 'templates', 'all.yaml'), text.join(''));
+      const flags = ['--chart', chart, '--fault', 'noop', '--rate', '60'];
+      const { report, exitCode, output } = await runIn(workspace, flags);
+      expect(exitCode, output).toBe(0);
+      expect(report.operations.generators?.count).toBe(1);
+      expect(report.environment.fidelity.join()).toMatch(
+        /as ClusterIP .*wide.*installed by Helm|installed by Helm.*as ClusterIP .*wide/,
+      );
+      expect(report.warnings?.map(({ id }) => id)).not.toContain('not-confined');
+      expect(output.match(/not\s+confined/g), output).toHaveLength(1);
+      const applied = readFileSync(join(workspace.reportDir, 'manifests.yaml'), 'utf8');
+      expect(applied).not.toMatch(/type: (LoadBalancer|NodePort)/);
+    },
+  );
 
   // Alone, because its claims would wait at the one provisioner behind those of the tests below.
   test('an existing set-up passes, or fails the expected check, and is left unchanged', async () => {
@@ -322,7 +366,6 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
         return holds(seen) ? { done: true, value: seen } : { done: false, seen };
       });
     await redis('kv-0', 'set', 'hits', '7');
-    cloud.serve(provider.namespace);
     const killed = startTool(workspace, ['run', ...there, '--existing', '--fault', 'noop']);
     const loaded = await untilKeys('a ledger', (seen) => seen.includes(':ledger')).catch(String);
     killed.child.kill('SIGKILL');

@@ -1,16 +1,25 @@
 /** What a confined run refused, and which failures may only follow from that. */
 import type { Refusal } from '../../model/event/kube.ts';
+import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import { type Finding, isFailure } from '../../model/verdict/finding.ts';
+import { applicationChecks } from '../../model/verdict/subject.ts';
+import { repeatedErrorText } from '../diagnostics/repeated-errors.ts';
 import { withMissingEvidence } from '../guards/evidence-steps.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { type CauseId, withCause } from './catalogue.ts';
+import { symptomsOfKind } from './cause.ts';
 import type { CauseContext } from './context.ts';
 import { loggedRefusal } from './lifecycle/crashes.ts';
 
 const addressOf = ({ host, port }: Refusal): string => `${host}:${port}`;
 
-/** Undefined for a run that did not ask for confinement. */
+/** Unless the plan asks for confinement, the gaps of a cluster that the user chose are no news. */
+export function warnsOfGaps({ provider }: Plan): boolean {
+  return provider.confine ?? (provider.name !== 'kubeconfig' && !provider.reuseCluster);
+}
+
+/** Undefined for a run that was not to be confined. */
 export function confinementOf({ events }: RunIndex): Report['confinement'] {
   const readings = ofKind(events, 'confinement');
   const gaps = readings.at(-1)?.gaps;
@@ -40,38 +49,109 @@ const causesOfOtherPods: readonly CauseId[] = [
   'job-failed',
 ];
 
-/** A failure is inconclusive if it shows no more than that a pod with a refused connection does not run. */
+/** A failure is inconclusive if a connection that the run itself prevented explains it. */
 export function withRefusedConnection(
   run: RunIndex,
   finding: Finding,
   contextOf: () => CauseContext,
 ): Finding {
-  const refused = isFailure(finding) ? suspectRefusals(run) : [];
-  if (refused.length === 0) return finding;
+  if (!isFailure(finding) || finding.contradiction) return finding;
+  const refused = ofKind(run.events, 'confinement').flatMap((reading) => reading.refused);
+  const closed = finding.id === 'topology-formed' && ofKind(run.events, 'closed-services')[0];
+  if (refused.length === 0 && !closed) return finding;
   const context = contextOf();
   if (loggedRefusal(context)) return finding;
   const cause = withCause(finding, context).cause?.id;
+  const inDoubt = (missingEvidence: string) =>
+    withMissingEvidence({ ...finding, doubt: 'ambiguous', missingEvidence });
+  // A server may wait for the outside address of its Service, in order to announce it.
+  if (closed && (!cause || causesOfServers.some((id) => id === cause)))
+    return inDoubt(
+      `but the run deployed Service ${closed.names.join(', ')} as ClusterIP. If the pods need the written type, pass --expose redis`,
+    );
+  const blocked =
+    refusalOfStoppedPod(run, finding, cause, context) ??
+    refused.find((one) => isNamedByFailure(one, run, finding, context));
+  if (!blocked) return finding;
+  return inDoubt(
+    `but provider.confine refused the connection of ${blocked.pod?.name} to ${addressOf(blocked)}. Give the pod what it needs inside the cluster, or set \`confine: false\` (--confine=false) if that address is safe to reach`,
+  );
+}
+
+/** For a failure that shows no more than that a pod does not run. */
+function refusalOfStoppedPod(
+  run: RunIndex,
+  finding: Finding,
+  cause: string | undefined,
+  { world: { pods, views }, declared, diagnosis, repeats = [] }: CauseContext,
+): Refusal | undefined {
   const isOfServer = cause
     ? causesOfServers.some((id) => id === cause)
     : finding.id === 'topology-formed' || finding.id === 'topology-converged';
   const isOfOther = causesOfOtherPods.some((id) => id === cause);
-  const { pods, views } = context.world;
-  const blocked = refused.find(({ pod }) => {
+  const down = symptomsOfKind(finding.symptoms ?? [], 'workload-down');
+  const said = [
+    finding.observed,
+    ...[...diagnosis.exits, ...diagnosis.blocked].flatMap(({ part, lines }) =>
+      isServer(part) ? lines : [],
+    ),
+    ...repeats.flatMap(({ part, text }) => (isServer(part) ? text : [])),
+  ].join('\n');
+  return suspectRefusals(run).find(({ pod }) => {
     if (!pod) return false;
     const part = pods.get(pod.uid)?.part;
     // A start script may go on trying in a container that counts as ready.
     const isSilent = part === 'redis' && views.get(pod.uid)?.status !== 'ok';
     if (pod.runs && !isSilent) return false;
-    // Before the first fault, any pod may be waiting for any other.
-    if (finding.id === 'topology-formed') return isOfServer || isOfOther;
-    return part === 'redis' || part === 'sentinel' ? isOfServer : isOfOther;
+    const isStart = finding.id === 'topology-formed';
+    if (isServer(part)) return isOfServer || (isStart && isOfOther);
+    // Before the first fault, any of the other pods may be waiting for another.
+    if (isOfOther)
+      return isStart || down.length === 0 || down.some((one) => isOf(one.workload, pod));
+    // An app stops because Redis does, so the servers must be seen to need this pod.
+    const isNeeded = declared?.formingJobs?.includes(pod.workload) || names(said, pod.workload);
+    return isStart && isOfServer && isNeeded;
   });
-  if (!blocked) return finding;
-  return withMissingEvidence({
-    ...finding,
-    doubt: 'ambiguous',
-    missingEvidence: `but provider.confine refused the connection of ${blocked.pod?.name} to ${addressOf(blocked)}. Give the pod what it needs inside the cluster, or turn the field off if that address is safe to reach`,
-  });
+}
+
+/**
+ * For a pod that runs: the failure's own error must name the address. Redis's checks after a fault
+ * are never meant, and neither is a connection without which the workload worked before.
+ */
+function isNamedByFailure(
+  refusal: Refusal,
+  run: RunIndex,
+  finding: Finding,
+  { repeats = [], fault }: CauseContext,
+): boolean {
+  const { host, port, pod } = refusal;
+  if (!pod) return false;
+  if (finding.id === 'topology-formed') return names(finding.observed, addressOf(refusal));
+  if (!fault || !applicationChecks.includes(finding.id)) return false;
+  const before = run.events.filter(({ atUs }) => atUs <= (run.faults[0]?.beginUs ?? 0));
+  const wasHarmless =
+    ofKind(before, 'confinement')
+      .flatMap(({ refused }) => refused)
+      .some(
+        (one) => one.pod?.workload === pod.workload && one.port === port && one.host === host,
+      ) ||
+    ofKind(before, 'repeated-errors').some(({ errors }) =>
+      errors.some(({ text }) => names(text, host)),
+    );
+  const own = repeats.some(({ workload }) => workload === pod.workload) ? repeats : [];
+  return (
+    !wasHarmless &&
+    [finding.observed, repeatedErrorText(own) ?? ''].some((text) => names(text, host))
+  );
+}
+
+const isServer = (part: string | undefined): boolean => part === 'redis' || part === 'sentinel';
+const isOf = (name: string, { workload }: { readonly workload: string }): boolean =>
+  name.endsWith(`/${workload}`);
+
+/** Whether the text has this name or address, and not only a longer one. */
+function names(text: string, name: string): boolean {
+  return new RegExp(`\\b${name.replaceAll('.', '\\.')}\\b`).test(text);
 }
 
 /** The last reading's refusals, without those that a workload was seen to run in spite of. */

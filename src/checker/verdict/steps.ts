@@ -52,7 +52,7 @@ const steps: Readonly<Record<VerdictStepId, Step>> = {
   'earlier-damage': (findings, { perFault }) => withEarlierDamage(findings, perFault),
   // A failure that the snapshot's own changes may explain is inconclusive.
   'snapshot-changes': applySnapshotChanges,
-  // So is a pod that does not run after the confinement refused its connection.
+  // So is a failure that a connection explains which the run itself prevented.
   'refused-connection': (findings, { withRefusals }) => withRefusals?.(findings) ?? findings,
   // An undecided result is superseded when another attempt at its fault passed that check.
   repeat: (findings, context) =>

@@ -3,6 +3,7 @@ import type { Risk } from '../../model/verdict/warning.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { howToShareLogin, uncomparedPasswords } from '../applications/assumed-logins.ts';
 import { connectionsAfterRelease, missingConnections } from '../applications/connections/rows.ts';
+import { warnsOfGaps } from '../causes/confinement.ts';
 import { evictionBeforeFault } from '../data/data-set.ts';
 import { inConfig, inWorkload } from '../fixes/advice.ts';
 import {
@@ -55,15 +56,15 @@ import type { WarningEntry } from './warning.ts';
 
 const entries = {
   'not-confined': {
-    summary:
-      'The plan has provider.confine, but pods could reach addresses outside the test cluster',
-    detect: ({ events }) =>
-      (ofKind(events, 'confinement').at(-1)?.gaps ?? []).map((gap) => ({
+    summary: 'Pods that were to be confined could reach addresses outside the test cluster',
+    detect: ({ events, plan }) =>
+      ((warnsOfGaps(plan) && ofKind(events, 'confinement').at(-1)?.gaps) || []).map((gap) => ({
         message: `The run was not confined: ${gap}`,
         evidence: [gap],
       })),
     fix: {
-      summary: 'Close that gap, or make sure that the set-up names no address of production',
+      summary:
+        'Close that gap, or set `confine: false` if the set-up names no address of production',
       at: [],
     },
   },

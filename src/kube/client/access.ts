@@ -88,6 +88,7 @@ export function roleText(namespace: string, wanted: readonly Right[]): string {
 
 /**
  * @param optional rights that the Role grants too, although the run can do without them
+ * @param waysOut by resource, what to say when a right to it is missing
  * @throws UsageError with a Role that grants what is missing
  */
 export async function demandRights(
@@ -96,11 +97,13 @@ export async function demandRights(
   wanted: readonly Right[],
   signal: AbortSignal,
   optional: readonly Right[] = [],
+  waysOut: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   const missing = await missingRights(connection, namespace, wanted, signal);
   if (missing.length === 0) return;
   const list = missing.map(({ verb, resource }) => `${verb} ${resource}`).join(', ');
+  const advice = [...new Set(missing.flatMap(({ resource }) => waysOut[resource] ?? []))];
   throw new UsageError(
-    `context ${connection.context} does not have the rights that the run needs in namespace ${namespace} (${list}); nothing was changed. Bind this Role to its user:\n${roleText(namespace, [...wanted, ...optional])}`,
+    `context ${connection.context} does not have the rights that the run needs in namespace ${namespace} (${list}); nothing was changed. ${[...advice, 'Bind this Role to its user'].join('. ')}:\n${roleText(namespace, [...wanted, ...optional])}`,
   );
 }

@@ -68,12 +68,17 @@ function serviceAccount(folder: string, env: NodeJS.ProcessEnv): ConfigFile[] {
 }
 
 /**
- * The first file's current context, as in kubectl; `''` for none. Whatever deploys takes the last
- * file's, as release 1.5.0 did, so that an upgrade moves no faults to another cluster.
+ * The first file's current context, as in kubectl; `''` for none.
+ * @throws UsageError if faults follow and the files disagree, because either cluster may be meant
  */
 export function currentContext(files: readonly ConfigFile[], deploys = false): string {
-  const names = files.flatMap(({ content }) => asText(content['current-context']) || []);
-  return names.at(deploys ? -1 : 0) ?? '';
+  const names = new Set(files.flatMap(({ content }) => asText(content['current-context']) || []));
+  if (deploys && names.size > 1) {
+    throw new UsageError(
+      `the files in KUBECONFIG have different current contexts (${[...names].join(', ')}); choose one with --context`,
+    );
+  }
+  return [...names][0] ?? '';
 }
 
 export function contextNames(files: readonly ConfigFile[]): readonly string[] {

@@ -4,6 +4,7 @@ import type { PodState } from '../kube/pod.ts';
 /** What Kubernetes said about pods and Services, and what their manifests ask for. */
 export type KubeEvent =
   | ConfinementEvent
+  | ClosedServicesEvent
   | PodEvent
   | PodGoneEvent
   | ListedEvent
@@ -149,7 +150,13 @@ interface PodLogEvent {
   readonly lines: readonly string[];
 }
 
-/** One reading of a run with `provider.confine`. */
+/** The user's LoadBalancers and NodePorts that the run deployed as ClusterIP, except the load's. */
+interface ClosedServicesEvent {
+  readonly kind: 'closed-services';
+  readonly names: readonly string[];
+}
+
+/** One reading of a run that was to be confined. */
 interface ConfinementEvent {
   readonly kind: 'confinement';
   /** All that was seen so far to get past the confinement. */

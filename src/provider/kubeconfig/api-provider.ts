@@ -52,7 +52,7 @@ interface ApiProviderOptions extends PodOwnership {
   /** Releases holds when we no longer can; left out when the cluster ends with us. */
   readonly reaper?: Reaper;
   /** As in Provider; left out where every LoadBalancer gets an address. */
-  readonly withoutLoadBalancer?: NonNullable<Provider['withoutLoadBalancer']>;
+  readonly forwardService?: NonNullable<Provider['forwardService']>;
   /** What can be done on the pods' nodes; left out when we must not enter them. */
   readonly node?: NodeAccess;
   /**
@@ -204,7 +204,7 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
       forwards.push(forward);
       return forward;
     },
-    ...(options.withoutLoadBalancer && { withoutLoadBalancer: options.withoutLoadBalancer }),
+    ...(options.forwardService && { forwardService: options.forwardService }),
     keep() {
       kept = true;
     },

@@ -5,7 +5,7 @@ import { asGiven, existingKinds } from '../../kube/existing-objects.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { allowedContext } from './kubeconfig.ts';
-import { generatorRights, optionalRights } from './run-rights.ts';
+import { generatorRights, optionalRights, withoutGenerators } from './run-rights.ts';
 
 export interface ExistingOptions {
   readonly kubeconfig: string | null;
@@ -44,9 +44,9 @@ export async function readExisting(
     const namespace =
       options.namespace ?? connection.config.getContextObject(context)?.namespace ?? 'default';
     const { runs, breaks } = options;
-    const optional = runs ? optionalRights({ holds: breaks, load: breaks }) : [];
+    const optional = runs ? optionalRights({ holds: breaks }) : [];
     const wanted = runs ? existingRights(options) : readingRights(options);
-    await demandRights(connection, namespace, wanted, signal, optional);
+    await demandRights(connection, namespace, wanted, signal, optional, withoutGenerators);
     const lists = await Promise.all(
       existingKinds.map((kind) => listObjects(connection, namespace, kind, null, signal)),
     );

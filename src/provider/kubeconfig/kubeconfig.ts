@@ -1,4 +1,4 @@
-import { demandRights, missingRights } from '../../kube/client/access.ts';
+import { demandRights } from '../../kube/client/access.ts';
 import { connectKube, type KubeConnection } from '../../kube/client/connection.ts';
 import { contextNames, currentContext, readKubeconfigs } from '../../kube/client/kubeconfig.ts';
 import { listObjects, serverVersion } from '../../kube/client/read.ts';
@@ -23,10 +23,9 @@ import { ownershipOf } from './ownership.ts';
 import { createReaper } from './reaper.ts';
 import { openReleases } from './releases.ts';
 import { getAfterRemoval, type ObjectType, otherTypesOf, removeSelected } from './removal.ts';
-import { helmRights, optionalRights, ownerRights, runRights } from './run-rights.ts';
+import { helmRights, optionalRights, runRights, withoutGenerators } from './run-rights.ts';
 import { serviceForwards } from './service-forward.ts';
 import { refuseTakeover } from './takeover.ts';
-import { whyUnreachable } from './unreachable.ts';
 
 export interface KubeconfigOptions extends ProviderOptions {
   /** The kubeconfig file; null for `$KUBECONFIG` or `~/.kube/config`. */
@@ -40,6 +39,8 @@ export interface KubeconfigOptions extends ProviderOptions {
   readonly say?: (line: string) => void;
   /** Whether pods will be held down. */
   readonly holds?: boolean;
+  /** Whether a Job sends the load. */
+  readonly generators?: boolean;
   /** The image for our own pods; left out for the default. */
   readonly podImage?: string;
   /** Left out when every object is to be applied as it is. */
@@ -70,7 +71,7 @@ interface RunUndo extends Undo {
  */
 export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiProvider> {
   const { namespace, runId, signal } = options;
-  const context = await allowedContext(options, options.say ?? options.log);
+  const context = await allowedContext(options);
   const target = { kubeconfig: options.kubeconfig, context };
   const connection = await connectKube({ ...target, deploys: true });
   try {
@@ -82,7 +83,8 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
         ...optionalRights({ holds: options.holds ?? false }),
         ...(released ? await helmRights(connection, released, signal) : []),
       ];
-      await demandRights(connection, namespace, wanted, signal, optional);
+      const waysOut = options.generators ? withoutGenerators : {};
+      await demandRights(connection, namespace, wanted, signal, optional, waysOut);
     }
     const ofRun = ownershipOf(connection, namespace, runId);
     const planned = [...(applied ?? []), ...(released ?? [])];
@@ -108,14 +110,9 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
     // The reaper starts while the set-up does. If it fails, the first hold reports that.
     if (options.holds) reaper.start(signal).catch(() => {});
     const addressTimeoutMs = options.addressTimeoutMs ?? defaultAddressTimeoutMs;
-    const openedMs = performance.now();
-    const servicesCreatedMs = new Map<string, number>();
     const admit = async (objects: readonly KubeObject[], during: AbortSignal) => {
       await refuseForeign(connection, namespace, runId, objects, during);
       await refuseTakeover(connection, { namespace, runId, ofRun }, objects, during);
-      for (const { kind, metadata } of objects) {
-        if (kind === 'Service') servicesCreatedMs.set(metadata.name, performance.now());
-      }
     };
     const { undo, log } = options;
     const releases = openReleases(connection, { ...target, namespace, runId, undo, log, admit });
@@ -156,25 +153,13 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
             servicePort,
             timeoutMs: addressTimeoutMs,
             unreachable:
-              'the load balancer may be internal or may not admit this host: see --service-annotation and --source-range, or do without it: --generators 1',
+              'the load balancer may be internal or may not admit this host: see --service-annotation and --source-range, or leave out --expose app',
             assign: async () =>
-              'the cluster has not given it an address: that takes a load balancer controller (a cloud, MetalLB, k3s); --generators 1 needs none',
+              'the cluster has not given it an address: that takes a load balancer controller (a cloud, MetalLB, k3s); a run without --expose app needs none',
           },
           during,
         ),
-      withoutLoadBalancer: {
-        endpoint: internal.openAny,
-        whyUnreachable: (service, during) => {
-          const createdMs = servicesCreatedMs.get(service) ?? openedMs;
-          const watched = { connection, namespace, service, createdMs };
-          return whyUnreachable({ ...watched, timeoutMs: addressTimeoutMs }, during);
-        },
-        async missingRights(objects, during) {
-          const wanted = await ownerRights(connection, objects, during);
-          const missing = await missingRights(connection, namespace, wanted, during);
-          return missing.map(({ verb, resource }) => `${verb} ${resource}`);
-        },
-      },
+      forwardService: internal.openAny,
       end: async (kept, during) => {
         await internal[Symbol.asyncDispose]();
         if (kept) return; // its undo stays in the journal
@@ -209,27 +194,20 @@ export async function undoKubeconfigRun(
 
 export async function allowedContext(
   options: Pick<KubeconfigOptions, 'kubeconfig' | 'context' | 'allowContext'>,
-  say: (line: string) => void = () => {},
 ): Promise<string> {
   const files = readKubeconfigs(options.kubeconfig);
   const context = options.context ?? currentContext(files, true);
-  const ofKubectl = options.context ?? currentContext(files);
-  const note =
-    context === ofKubectl
-      ? ''
-      : `a run takes context ${context} from the last file in KUBECONFIG, whereas kubectl takes ${ofKubectl}; choose one with --context`;
   const known = contextNames(files);
   if (!known.includes(context)) {
     throw new UsageError(
-      `the kubeconfig has no context ${JSON.stringify(context)}; it has ${known.join(', ') || 'none'}${note && `; ${note}`}`,
+      `the kubeconfig has no context ${JSON.stringify(context)}; it has ${known.join(', ') || 'none'}`,
     );
   }
   if (options.allowContext !== context) {
     throw new UsageError(
-      `context ${context} is not allowed: pods will be deleted there; if that is what you want, add --allow-context ${context}${options.allowContext === null ? '' : ` (allowed is ${options.allowContext})`}${note && `; ${note}`}`,
+      `context ${context} is not allowed: pods will be deleted there; if that is what you want, add --allow-context ${context}${options.allowContext === null ? '' : ` (allowed is ${options.allowContext})`}`,
     );
   }
-  if (note) say(`note: ${note}`);
   return context;
 }
 

@@ -10,6 +10,9 @@ import { needsClaimList } from './takeover.ts';
 const own = ['get', 'list', 'create', 'patch', 'delete'] as const;
 
 export const generatorRights = rights('batch', 'jobs', ...own);
+export const withoutGenerators = {
+  jobs: 'The load comes from a Job. Allow Jobs, or pass `--expose app` (without --generators)',
+};
 
 /**
  * The rights that a run needs to create its set-up in the user's namespace: to create, change and
@@ -91,16 +94,9 @@ function hasClaimTemplates({ spec }: KubeObject): boolean {
 
 /**
  * Rights that the printed Role includes but a run does not demand: Events tell why a pod does not
- * start, a Job sends the load when no LoadBalancer can be reached, and the reaper releases held pods
- * if the run dies.
+ * start, and the reaper releases held pods if the run dies.
  */
-export function optionalRights({
-  holds,
-  load = true,
-}: {
-  readonly holds: boolean;
-  readonly load?: boolean;
-}): readonly Right[] {
+export function optionalRights({ holds }: { readonly holds: boolean }): readonly Right[] {
   const reaper = [
     ...['serviceaccounts', 'configmaps'].flatMap((resource) => rights('', resource, ...own)),
     ...rights('coordination.k8s.io', 'leases', ...own),
@@ -108,9 +104,5 @@ export function optionalRights({
       rights('rbac.authorization.k8s.io', resource, ...own),
     ),
   ];
-  return [
-    ...rights('', 'events', 'list'),
-    ...(load ? generatorRights : []),
-    ...(holds ? reaper : []),
-  ];
+  return [...rights('', 'events', 'list'), ...(holds ? reaper : [])];
 }

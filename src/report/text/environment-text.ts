@@ -8,7 +8,7 @@ export function environmentText(report: Report): string {
   return [
     serversText(report),
     known(kubernetes) ? `Kubernetes ${kubernetes}` : '',
-    report.confinement?.confined ? 'confined' : '',
+    confinementText(report),
     redisService ? `load through Service ${redisService.name}` : '',
     dataText(report),
     generatorsText(report),
@@ -23,6 +23,13 @@ const known = (value: string) => value !== 'unknown';
 export function serversText({ environment: { topology, provider, redis } }: Report): string {
   const version = known(redis) ? `Redis ${redis}`.replaceAll(/(Redis )?valkey/g, 'Valkey') : '';
   return [[topology, provider].filter(known).join(' on '), version].filter(Boolean).join(', ');
+}
+
+/** Names the gaps of which no warning tells, without their advice. */
+function confinementText({ confinement, warnings }: Report): string {
+  if (!confinement || warnings?.some(({ id }) => id === 'not-confined')) return '';
+  const gaps = confinement.gaps.map((gap) => gap.split('; ')[0]);
+  return confinement.confined ? 'confined' : `not confined (${gaps.join('; ')})`;
 }
 
 function generatorsText({ operations: { generators } }: Report): string {

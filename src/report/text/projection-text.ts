@@ -87,7 +87,7 @@ export function beyondTheRun({
     { title: 'Return after the kill', lines: killReturnLines(faults) },
     { title: 'Return during the election', lines: unaimedLines(faults) },
     {
-      title: 'Connections that provider.confine refused',
+      title: 'Connections that provider.confine refused (confine: false allows them)',
       lines: (confinement?.refused ?? []).map(({ address, pods }) =>
         pods.length > 0 ? `${address} from ${pods.join(', ')}` : address,
       ),

@@ -11,7 +11,7 @@ import { readServices } from '../evidence/audit.ts';
 import { awaitOtherPods } from '../setup/start/ready.ts';
 import { readyAfterForming, restartApps } from './apps-after-forming.ts';
 import { recordErrorCounts, withRefusals } from './error-counts.ts';
-import { chooseLoadRoute, type Generators } from './load-route.ts';
+import { type Generators, loadRoute } from './load-route.ts';
 import { throwIfWritesRefused } from './refused-writes.ts';
 import { recordDeadServices, throwIfClientsRefused } from './refusing-services.ts';
 import { untriedApps } from './untried-apps.ts';
@@ -40,7 +40,7 @@ export async function openWorkload(
   const { own, service } = app;
   const restartApp = formedByUs ? () => restartApps(context, 'answered with errors') : null;
   const open = drivers[loadCheckerFor(app, context.plan).name];
-  using route = await chooseLoadRoute(context);
+  const route = loadRoute(context);
   const routed = { ...context, provider: route };
   await recordErrorCounts(context);
   const sinceUs = context.recorder.nowUs();

@@ -100,7 +100,7 @@ export async function endingOnOutsideMaster(
         note(text);
         continue;
       }
-      const message = `${address} is a master outside the test cluster, and ${from.pod}/${from.container} was connected to it. Check that master for full syncs (INFO stats) and for a failover. If its Sentinels list the test's replicas or Sentinels, run SENTINEL RESET on one at a time. Then take that address out of the tested set-up, and set provider.confine`;
+      const message = `${address} is a master outside the test cluster, and ${from.pod}/${from.container} was connected to it. Check that master for full syncs (INFO stats) and for a failover. If its Sentinels list the test's replicas or Sentinels, run SENTINEL RESET on one at a time. Then take that address out of the tested set-up. On kind, a run without \`confine: false\` refuses such connections`;
       recorder.record({ kind: 'outside-master', address, message });
       progress.say(message, 'bad');
       found.abort(new Error(message));

@@ -1,4 +1,5 @@
 /** Keeps the pods of a run inside the test cluster, and records how far that held. */
+import { warnsOfGaps } from '../../checker/causes/confinement.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { podState } from '../../kube/pod-state.ts';
 import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';
@@ -48,25 +49,32 @@ export async function refuseGaps(declared: Declared, signal: AbortSignal): Promi
   // A new cluster mounts no CSI volume unless the plan installs a driver.
   const mayHaveDriver = plan.setup.steps || objects.some(({ kind }) => kind === 'CSIDriver');
   const harmless = mayHaveDriver ? localVolumes : [...localVolumes, 'csi'];
-  const [remote] = plan.provider.confine
+  const [remote] = isConfined(plan, 'kind')
     ? objects.flatMap((one) => [...remoteVolume(one, harmless), ...remoteHandler(one)])
     : [];
   if (remote !== undefined && (await chooseProvider(plan, signal, setup)) === 'kind')
-    throw new UsageError(`provider.confine cannot block a node's own connections, and ${remote}`);
+    throw new UsageError(
+      `provider.confine cannot block a node's own connections, and ${remote}, or set \`confine: false\` (--confine=false) if the pods may reach what this machine reaches`,
+    );
 }
 
-/** What would get past the confinement that a plan asks for, and what to do about it. */
+/** Embedded has no way out, so only a plan that asks for confinement gets a word about it there. */
+function isConfined(plan: Plan, provider: ProviderName | 'auto'): boolean {
+  return plan.provider.confine ?? (provider === 'kind' || provider === 'kubeconfig');
+}
+
+/** What would get past the confinement, and what to do about it. */
 export function confinementGaps(
   declared: Declared,
   provider: ProviderName | 'auto',
 ): readonly string[] {
   // Even the nodes of embedded have no way out.
-  const mayHaveGaps = declared.plan.provider.confine && provider !== 'embedded';
+  const mayHaveGaps = isConfined(declared.plan, provider) && provider !== 'embedded';
   return mayHaveGaps ? gapsOf(declared.plan, declaredObjects(declared)) : [];
 }
 
-export function gapWarning(gap: string): string {
-  return `the run is not confined: ${gap}`;
+export function gapWarnings(plan: Plan, gaps: readonly string[]): readonly string[] {
+  return warnsOfGaps(plan) ? gaps.map((gap) => `the run is not confined: ${gap}`) : [];
 }
 
 function gapsOf({ provider }: Plan, objects: readonly KubeObject[]): readonly string[] {
@@ -147,11 +155,12 @@ export async function confine(
   declared: Declared,
 ): Promise<AsyncDisposable | null> {
   const { provider, recorder, progress, signal } = context;
-  if (!declared.plan.provider.confine) return null;
+  if (!isConfined(declared.plan, provider.name)) return null;
   await provider.confine?.(signal);
   const gaps = new Set<string>();
   const warn = (gap: string): void => {
-    if (!gaps.has(gap)) progress.say(`warning: ${gapWarning(gap)}`);
+    for (const text of gapWarnings(declared.plan, gaps.has(gap) ? [] : [gap]))
+      progress.say(`warning: ${text}`);
     gaps.add(gap);
   };
   confinementGaps(declared, provider.name).forEach(warn);

@@ -63,6 +63,7 @@ export async function openProvider(
         say: run.say,
         podImage: mappedOwnImage(plan.setup.images),
         admission: await admissionOptions(plan),
+        generators: plan.load.generators !== undefined,
         holds: stepsOf(plan.faults).some(({ fault, hold }) =>
           findFault(fault).needs(hold).includes('hold'),
         ),

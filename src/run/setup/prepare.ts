@@ -35,16 +35,11 @@ import { changesByToImages, serverImages } from '../../source/upgrade/image-chan
 import { blameNextSetup, hasUpgrade, upgradedPlan } from '../../source/upgrade/upgraded-plan.ts';
 import { drillRemarks, isHeld } from './drill.ts';
 import { dialableServices, newAccess } from './harness/access.ts';
-import { appUnderLoad, defaultAppService } from './harness/app-under-load.ts';
+import { appUnderLoad } from './harness/app-under-load.ts';
 import { withBullmq } from './harness/bullmq-app.ts';
 import { awayFromLostNodes } from './harness/control-plane.ts';
 import { renamedForExisting } from './harness/existing-names.ts';
-import {
-  loadStaysInside,
-  shippedExposure,
-  withLoadBalancerSettings,
-  withoutLoadBalancers,
-} from './harness/exposure.ts';
+import { defaultAppService, withExposure, withLoadBalancerSettings } from './harness/exposure.ts';
 import {
   admittingOurPods,
   doorPolicies,
@@ -156,9 +151,11 @@ async function prepareOne(
   const completed = existing
     ? null
     : withStandIns(plan, runId, source, { first: first?.completed ?? null });
-  const { objects: userObjects, remarks } = shipped
-    ? shippedExposure(source.objects, plan.provider)
-    : { ...source, objects: completed?.objects ?? source.objects };
+  const written = completed?.objects ?? source.objects;
+  const exposure = existing ? null : withExposure(written, plan);
+  const deployed = exposure?.objects ?? written;
+  const userObjects = shipped ? withLoadBalancerSettings(deployed, plan.provider) : deployed;
+  const remarks = [...(shipped ? [] : source.remarks), ...(exposure?.remarks ?? [])];
   const app = appUnderLoad(plan, userObjects);
   const operators = [
     ...operatorsIn(userObjects, plan.faults.operator ?? null),
@@ -211,7 +208,7 @@ async function prepareOne(
     ? await ownAppObjects(appInput)
         .then((own) => (plan.load.workload === 'bullmq' ? withBullmq(own, search) : own))
         .then((own) => awayFromLostNodes(own, plan))
-        .then((own) => (loadStaysInside(plan) ? withoutLoadBalancers(own) : own))
+        .then((own) => withExposure(own, plan).objects)
     : app.entry;
   const forwarded = isUsersCluster(plan.provider.name);
   const access = newAccess(runId, shipped, userObjects, plan.provider);
@@ -315,6 +312,7 @@ async function prepareOne(
       ...(source.leftOut && { leftOut: source.leftOut }),
       ...(!shipped && !setup.existing && { clientSource }),
       ...(imageChanges.length > 0 && { imageChanges }),
+      ...(!shipped && exposure?.closed.length && { closedServices: exposure.closed }),
       token: access.token,
       ...(plan.provider.podPatch !== undefined && { podPatch: patch }),
       observerService: runName(observerService),

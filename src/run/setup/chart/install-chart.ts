@@ -8,6 +8,7 @@ import type { RenderedChart } from '../../../source/render/chart.ts';
 import type { Where } from '../../../source/source.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';
 import type { RunContext } from '../../context.ts';
+import { withExposure } from '../harness/exposure.ts';
 import { prepareSetup } from '../prepare.ts';
 import { type ChartContext, isAwaited, runPreInstallHooks } from './hooks.ts';
 import { renderedInstead } from './installer.ts';
@@ -48,11 +49,15 @@ export async function installChart(context: RunContext, where: Where): Promise<R
     context.onSetupChange?.({ plan, setup });
   };
   const finish = (objects: readonly KubeObject[]) =>
-    addRunLabels(mapImages(objects, plan.setup.images, { allowUnused: true }).objects, {
-      runId,
-      namespace,
-      clusterScoped: where.clusterScoped,
-    });
+    addRunLabels(
+      mapImages(withExposure(objects, plan).objects, plan.setup.images, { allowUnused: true })
+        .objects,
+      {
+        runId,
+        namespace,
+        clusterScoped: where.clusterScoped,
+      },
+    );
   const all = [offline, nextOffline ?? []].flat().flatMap(helmObjects);
   const first = await applyFirst(
     context,

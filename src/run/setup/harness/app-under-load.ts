@@ -3,11 +3,8 @@ import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { hasClosedPage } from './access.ts';
-import { loadStaysInside, mayExpose, withoutLoadBalancers } from './exposure.ts';
+import { asInternal, defaultAppService, mayExpose } from './exposure.ts';
 import { loadEntry, userAppService } from './load-entry.ts';
-
-/** The app's Service when the plan names no other. */
-export const defaultAppService = 'hit-counter-lb';
 
 interface AppUnderLoad {
   /** Whether we add our own, because the manifests contain none. */
@@ -44,15 +41,10 @@ export function appUnderLoad(plan: Plan, userObjects: readonly KubeObject[]): Ap
   const unchanged = { own: userApp === null, service, entry: [], admitted: null, remarks: [] };
   if (userApp === null || faults.assertOnly) return unchanged;
   const entry = loadEntry(userApp);
-  if (loadStaysInside(plan)) {
+  if (!mayExpose(provider, 'app')) {
     // A headless Service has no address of its own.
     if (entry === null || asMap(userApp.spec).clusterIP !== 'None') return unchanged;
-    return { ...unchanged, service: entry.metadata.name, entry: withoutLoadBalancers([entry]) };
-  }
-  if (!mayExpose(provider, 'app')) {
-    if (entry === null) return unchanged;
-    const remark = `Service ${service} is not a LoadBalancer, so the load reaches its pods by port-forward: latencies include the API server, and the Service's own routing is not tested; --generators 1 sends it from a pod, and --expose app adds a LoadBalancer`;
-    return { ...unchanged, remarks: [remark] };
+    return { ...unchanged, service: entry.metadata.name, entry: [asInternal(entry)] };
   }
   if (entry === null) {
     const selectsPods = Object.keys(asMap(asMap(userApp.spec).selector)).length > 0;

@@ -1,8 +1,11 @@
 import { withSourceOf } from '../../../kube/manifest-source.ts';
-import { asMap } from '../../../model/json-value.ts';
+import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Exposable, Plan, ProviderPlan } from '../../../model/plan.ts';
 import { isUsersCluster } from '../../../model/provider-traits.ts';
+
+/** The app's Service when the plan names no other. */
+export const defaultAppService = 'hit-counter-lb';
 
 /**
  * Whether we may put a LoadBalancer in front of this. On the user's cluster it may be reachable from
@@ -16,18 +19,61 @@ export function isLoadBalancer({ kind, spec }: KubeObject): boolean {
   return kind === 'Service' && asMap(spec).type === 'LoadBalancer';
 }
 
-/** Whether generators send the load on the user's cluster, and nobody asked for a LoadBalancer. */
-export function loadStaysInside({ load, provider }: Plan): boolean {
-  return load.generators !== undefined && !mayExpose(provider, 'app');
+/** Whether the Service has an address or a port outside the cluster. */
+export function isExposed(object: KubeObject): boolean {
+  return (
+    isLoadBalancer(object) || (object.kind === 'Service' && asMap(object.spec).type === 'NodePort')
+  );
 }
 
-/** The objects with each LoadBalancer turned into a ClusterIP Service. */
-export function withoutLoadBalancers(objects: readonly KubeObject[]): readonly KubeObject[] {
-  return objects.map((object) =>
-    isLoadBalancer(object)
-      ? withSourceOf({ ...object, spec: { ...asMap(object.spec), type: 'ClusterIP' } }, object)
-      : object,
-  );
+/** The API server refuses these in a ClusterIP Service, or they have no meaning there. */
+const exposingKeys = [
+  ...['nodePort', 'externalTrafficPolicy', 'healthCheckNodePort', 'allocateLoadBalancerNodePorts'],
+  ...['loadBalancerClass', 'loadBalancerIP', 'loadBalancerSourceRanges'],
+  'service.beta.kubernetes.io/load-balancer-source-ranges',
+];
+
+function withoutExposingKeys<T>(map: Readonly<Record<string, T>>): Record<string, T> {
+  return Object.fromEntries(Object.entries(map).filter(([key]) => !exposingKeys.includes(key)));
+}
+
+/** A LoadBalancer or NodePort as a ClusterIP Service; any other object as it is. */
+export function asInternal(object: KubeObject): KubeObject {
+  if (!isExposed(object)) return object;
+  const { annotations } = object.metadata;
+  const metadata = {
+    ...object.metadata,
+    ...(annotations && { annotations: withoutExposingKeys(annotations) }),
+  };
+  const given = asMap(object.spec);
+  const ports = asList(given.ports).map((port) => withoutExposingKeys(asMap(port)));
+  const spec = { ...withoutExposingKeys(given), type: 'ClusterIP', ports };
+  return withSourceOf({ ...object, metadata, spec }, object);
+}
+
+/** The objects of a set-up, whose Services are internal unless the plan exposes them. */
+export function withExposure(
+  objects: readonly KubeObject[],
+  { provider, load }: Plan,
+): {
+  readonly objects: readonly KubeObject[];
+  /** The Services that became internal, except the one that takes the load. */
+  readonly closed: readonly string[];
+  readonly remarks: readonly string[];
+} {
+  const partOf = ({ metadata }: KubeObject): Exposable =>
+    metadata.name === (load.service ?? defaultAppService) ? 'app' : 'redis';
+  const closing = objects.filter((one) => isExposed(one) && !mayExpose(provider, partOf(one)));
+  const names = (part: Exposable) =>
+    closing.filter((one) => partOf(one) === part).map(({ metadata }) => metadata.name);
+  return {
+    objects: objects.map((one) => (closing.includes(one) ? asInternal(one) : one)),
+    closed: names('redis'),
+    remarks: [...new Set(closing.map(partOf))].map(
+      (part) =>
+        `deployed as ClusterIP on this cluster: Service ${names(part).join(', ')}; --expose ${part} keeps the written type`,
+    ),
+  };
 }
 
 /** Gives the LoadBalancers among our objects the plan's source ranges and annotations. */
@@ -56,21 +102,4 @@ export function withLoadBalancerSettings(
     };
     return withSourceOf({ ...object, metadata, spec }, object);
   });
-}
-
-/** The objects of a shipped topology, whose LoadBalancers become internal unless the plan asks. */
-export function shippedExposure(
-  objects: readonly KubeObject[],
-  provider: ProviderPlan,
-): { readonly objects: readonly KubeObject[]; readonly remarks: readonly string[] } {
-  const names = objects.filter(isLoadBalancer).map(({ metadata }) => metadata.name);
-  if (names.length === 0 || mayExpose(provider, 'redis')) {
-    return { objects: withLoadBalancerSettings(objects, provider), remarks: [] };
-  }
-  return {
-    objects: withoutLoadBalancers(objects),
-    remarks: [
-      `Services ${names.join(', ')} are of type ClusterIP on this cluster; --expose redis makes them LoadBalancers`,
-    ],
-  };
 }

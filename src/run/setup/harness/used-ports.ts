@@ -15,7 +15,7 @@ import { probedObjects } from '../../../source/probe-targets.ts';
 import { routingAround } from '../../../source/routes/routing.ts';
 import { textsIn } from '../../../source/select/object-facts.ts';
 import { hasWord } from '../../../source/select/pod-texts.ts';
-import { defaultAppService } from './app-under-load.ts';
+import { defaultAppService, isExposed } from './exposure.ts';
 import type { Openings } from './network-policies.ts';
 import { podIdOf } from './probe-objects.ts';
 
@@ -92,11 +92,6 @@ export function mergeOpenings(first: Openings, next: Openings): Openings {
 
 function sorted(ports: readonly number[]): readonly number[] {
   return [...new Set(ports)].sort((a, b) => a - b);
-}
-
-function isExposed({ spec }: KubeObject): boolean {
-  const { type } = asMap(spec);
-  return type === 'NodePort' || type === 'LoadBalancer';
 }
 
 /** The texts of the workloads, and of the ConfigMaps and Secrets that they name. */

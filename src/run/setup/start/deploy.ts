@@ -15,7 +15,6 @@ import { howToCheckChanges, uncheckedChanges } from '../../../source/snapshot-re
 import { nameOf } from '../../../source/upgrade/rollout.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import type { ObservedContext, RunContext } from '../../context.ts';
-import { applyWithFallback } from '../../load/load-route.ts';
 import { watchExitLogs } from '../../watch/exit-logs.ts';
 import { type ObserverClient, openObserver } from '../../watch/observer-client.ts';
 import { type PodWatch, startPodWatch } from '../../watch/pod-watch.ts';
@@ -59,13 +58,15 @@ export async function deploy(context: RunContext): Promise<void> {
   const changes = uncheckedChanges(setup.objects).join('; ');
   const message = `the snapshot has ${changes}; ${howToCheckChanges}`;
   if (changes !== '') context.recorder.record({ kind: 'snapshot-changes', message });
+  if (setup.closedServices)
+    context.recorder.record({ kind: 'closed-services', names: setup.closedServices });
   const containers = preStopHooks(workloadsOf(setup));
   if (containers.length > 0) context.recorder.record({ kind: 'pre-stop', containers });
   const now = setup.applied.filter(
     (object) =>
       !(setup.login && awaitsLogin(object)) && !context.installation?.created.has(nameOf(object)),
   );
-  await applyWithFallback(context, now);
+  await context.provider.apply(now, context.signal);
   // A pod that fails to start may print a generated password.
   await withLiveSecrets(context);
 }

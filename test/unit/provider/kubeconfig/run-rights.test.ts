@@ -3,7 +3,12 @@ import { demandRights, rights } from '../../../../src/kube/client/access.ts';
 import { connectKube, type KubeConnection } from '../../../../src/kube/client/connection.ts';
 import { UsageError } from '../../../../src/model/errors.ts';
 import { readExisting } from '../../../../src/provider/kubeconfig/existing.ts';
-import { optionalRights, runRights } from '../../../../src/provider/kubeconfig/run-rights.ts';
+import {
+  generatorRights,
+  optionalRights,
+  runRights,
+  withoutGenerators,
+} from '../../../../src/provider/kubeconfig/run-rights.ts';
 import { type ScriptedApi, scriptedApi } from '../../kube/client/scripted-api.ts';
 
 /** What a run may not do is named before it does anything, with a Role that has all of it. */
@@ -54,7 +59,7 @@ test('the printed Role includes optional rights, which are not demanded', async 
   const optional = optionalRights({ holds: true });
   await expect(
     demandRights(connection, 'shop', rights('', 'pods', 'get'), signal, optional),
-  ).rejects.toThrow(/\(get pods\);[\s\S]*events[\s\S]*jobs[\s\S]*leases[\s\S]*rolebindings/);
+  ).rejects.toThrow(/\(get pods\);[\s\S]*events[\s\S]*leases[\s\S]*rolebindings/);
   await connection.close();
 });
 
@@ -76,4 +81,18 @@ test('an existing set-up is read with the right to list, and only a run demands 
   expect((await read(false)).objects).toMatchObject([{ kind: 'StatefulSet' }]);
   await expect(read(false, ['login'])).rejects.toThrow('(get secrets)');
   await expect(read(true)).rejects.toThrow('create pods');
+});
+
+test('a role without Jobs is told both ways out, and only when the load needs one', async () => {
+  api = await scriptedApi({
+    answer: (_request, response) => response.end('{"status": {"allowed": false}}'),
+  });
+  const connection = await connectKube({ kubeconfig: api.kubeconfig, context: null });
+  const { signal } = new AbortController();
+  const refusal = (wanted: typeof generatorRights) =>
+    demandRights(connection, 'shop', wanted, signal, [], withoutGenerators).catch(String);
+  const wayOut = 'Allow Jobs, or pass `--expose app`';
+  expect(await refusal(generatorRights)).toContain(wayOut);
+  expect(await refusal(rights('', 'pods', 'get'))).not.toContain(wayOut);
+  await connection.close();
 });

@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
 import { ownAddressesOf } from '../../../../src/kube/own-addresses.ts';
 import { formatPlan } from '../../../../src/plan/format.ts';
-import { confine, confinementGaps, refuseGaps } from '../../../../src/run/setup/confinement.ts';
+import { withGuardsOf } from '../../../../src/plan/resolve.ts';
+import {
+  confine,
+  confinementGaps,
+  gapWarnings,
+  refuseGaps,
+} from '../../../../src/run/setup/confinement.ts';
 import { installOnly, planFrom } from '../../../../src/source/plan-from.ts';
 
 const { signal } = new AbortController();
@@ -48,7 +54,14 @@ test.each([
     const confined = await declared({ ...values, confine: true }, objects);
     await refuseGaps(confined, signal);
     expect(confinementGaps(confined, confined.plan.provider.name).join()).toContain(gap);
-    expect(confinementGaps(await declared(values, objects), 'kind')).toEqual([]);
+    const open = await declared({ ...values, confine: false }, objects);
+    expect(confinementGaps(open, 'kind')).toEqual([]);
+    const byDefault = await declared(values, objects);
+    const gaps = confinementGaps(byDefault, byDefault.plan.provider.name);
+    expect(gaps.join()).toContain(gap);
+    expect(gapWarnings(confined.plan, gaps)).toHaveLength(1);
+    // The user chose a reused cluster or their own, and knows that it is not ours alone.
+    expect(gapWarnings(byDefault.plan, gaps)).toHaveLength(objects[0] === onHost ? 1 : 0);
   },
 );
 
@@ -65,10 +78,10 @@ test.each([remote, object('Pod', { volumes: [{ name: 'backup', nfs: {} }] })])(
   'a confined plan on kind must not mount %j, even in a step',
   async (one) => {
     const steps = [{ objects: [one] }];
-    await expect(
-      refuseGaps(await declared({ confine: true, setupSteps: [] }, [], steps), signal),
-    ).rejects.toThrow('a volume outside the cluster');
-    await refuseGaps(await declared({}, [], steps), signal);
+    await expect(refuseGaps(await declared({ setupSteps: [] }, [], steps), signal)).rejects.toThrow(
+      /a volume outside the cluster.*confine: false/,
+    );
+    await refuseGaps(await declared({ confine: false }, [], steps), signal);
   },
 );
 
@@ -82,12 +95,28 @@ test.each([
       [list]: [path.split('.').reduceRight((inner, key) => ({ [key]: inner }), host)],
     }),
   ];
-  const outside = await declared({ confine: true }, naming('192.0.2.1'));
+  const outside = await declared({}, naming('192.0.2.1'));
   await expect(refuseGaps(outside, signal)).rejects.toThrow(path);
   expect(confinementGaps(outside, 'kind').join()).toContain(path);
-  await refuseGaps(await declared({}, naming('192.0.2.1')), signal);
+  await refuseGaps(await declared({ confine: false }, naming('192.0.2.1')), signal);
   for (const host of [undefined, '', 'localhost', '127.0.0.1'])
     await refuseGaps(await declared({ confine: true }, naming(host)), signal);
+});
+
+test('a stored plan keeps the opt-out, and does not turn the default into a request', async () => {
+  expect(formatPlan((await declared({ confine: false })).plan)).toContain('confine: false');
+  expect(formatPlan((await declared({})).plan)).not.toContain('confine');
+});
+
+test.each([
+  [false, false, false],
+  [false, undefined, undefined],
+  [undefined, false, undefined],
+  [false, true, true],
+  [undefined, true, true],
+])('the sides of a change with %s and %s share %s', async (own, other, shared) => {
+  const [head, base] = [await declared({ confine: own }), await declared({ confine: other })];
+  expect(withGuardsOf(head.plan, base.plan).provider.confine).toBe(shared);
 });
 
 async function recorded(values, readConfinement, told = ({ gaps }, _atUs) => gaps.join()) {
@@ -105,8 +134,8 @@ async function recorded(values, readConfinement, told = ({ gaps }, _atUs) => gap
 
 test("an operator's pod shows a gap, and so do rules that cannot be read", async () => {
   const read = async () => ({ refused: [], pods: [onHost], volumes: [] });
-  expect(await recorded({}, read)).toEqual([]);
-  expect(await recorded({ confine: true }, read)).toEqual([
+  expect(await recorded({ confine: false }, read)).toEqual([]);
+  expect(await recorded({}, read)).toEqual([
     'rules',
     '',
     expect.stringContaining('the network of its node'),

@@ -1,11 +1,15 @@
-import { expect, test } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import { parseManifests } from '../../../../../src/kube/manifest-text.ts';
 import { asMap } from '../../../../../src/model/json-value.ts';
 import type { Plan } from '../../../../../src/model/plan.ts';
 import { redactor } from '../../../../../src/redact/redact.ts';
 import { secretsOf } from '../../../../../src/redact/secrets.ts';
-import { isLoadBalancer } from '../../../../../src/run/setup/harness/exposure.ts';
+import { isExposed } from '../../../../../src/run/setup/harness/exposure.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
+import { planFrom } from '../../../../../src/source/plan-from.ts';
 import type { Setup } from '../../../../../src/source/setup.ts';
 import { plan } from '../../../checker/script-plan.ts';
 
@@ -75,7 +79,7 @@ const existing = (
     { ...where, existing: objects },
   );
 
-const balancers = ({ applied }: Setup) => applied.filter(isLoadBalancer);
+const balancers = ({ applied }: Setup) => applied.filter(isExposed);
 const publicNames = (setup: Setup) => balancers(setup).map(({ metadata }) => metadata.name);
 const textOf = ({ applied }: Setup, name: string) =>
   JSON.stringify(applied.filter(({ metadata }) => metadata.name === name));
@@ -95,17 +99,17 @@ test.each<Settings>([{}, { expose: ['app', 'redis'] }])(
 
 test('the shipped Redis Services are internal unless exposed, or on a cluster of our own', async () => {
   const setup = await shipped({ sourceRanges: ['203.0.113.0/24'] });
-  expect(publicNames(setup)).toEqual(['hit-counter-lb']);
-  expect(setup.remarks.join()).toMatch(/redis-master.* ClusterIP .*--expose redis/);
+  expect(publicNames(setup)).toEqual([]);
+  expect(setup.remarks.join()).toMatch(/ClusterIP .*redis-master.*--expose redis/);
+  expect(publicNames(await shipped({ expose: ['app'] }))).toEqual(['hit-counter-lb']);
   expect(publicNames(await shipped({ expose: ['redis'] }))).toContain('redis-master');
   expect(publicNames(await shipped({ name: 'kind' }))).toContain('redis-master');
 });
 
-test("the user's internal app is reached by port-forward unless exposed", async () => {
+test("the user's internal app gets no LoadBalancer unless exposed", async () => {
   const setup = await existing('shop');
   expect(setup.applied.filter(({ kind }) => kind === 'Service')).toEqual([]);
   expect(setup.app.service).toBe('shop');
-  expect(setup.remarks.join()).toMatch(/Service shop .* by port-forward/);
   expect(publicNames(await existing('shop', { expose: ['app'] }))).toEqual(['shop-rkc-load']);
 });
 
@@ -114,12 +118,81 @@ test('with generators no LoadBalancer is added unless it is asked for', async ()
   for (const service of [null, 'shop', 'headless']) {
     const setup = await existing(service, {}, load);
     expect(publicNames(setup)).toEqual([]);
-    expect(setup.remarks.join()).not.toContain('port-forward');
   }
   expect((await existing('headless', {}, load)).app.service).toBe('headless-rkc-load');
   expect(publicNames(await existing(null, { expose: ['app'] }, load))).toEqual([
     'hit-counter-lb-r1',
   ]);
+});
+
+const ownCluster = (values: object) =>
+  planFrom(
+    null,
+    { values: { provider: 'kubeconfig', allowContext: 'test', ...values }, origins: {} },
+    'kind',
+  );
+
+test.each([
+  [{}, 1],
+  [{ existing: true }, 1],
+  [{ workload: 'queue' }, 1],
+  [{ expose: ['redis'] }, 1],
+  [{ generators: 3, expose: ['app'] }, 3],
+  [{ expose: ['app'] }, undefined],
+  [{ assertOnly: true }, undefined],
+  [{ provider: 'kind', allowContext: undefined }, undefined],
+])('with %j the number of generators is %s', async (values, count) => {
+  expect((await ownCluster(values)).load.generators).toBe(count);
+});
+
+async function ownManifests(values: object) {
+  const dir = mkdtempSync(join(tmpdir(), 'rkc-exposure-'));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const manifests = join(dir, 'redis.yaml');
+  const services = `
+apiVersion: v1
+kind: Service
+metadata: {name: cache}
+spec: {type: NodePort, externalTrafficPolicy: Local, selector: {app: cache}, ports: [{port: 6379, nodePort: 30079}]}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop
+  annotations: {team: a, service.beta.kubernetes.io/load-balancer-source-ranges: 192.0.2.0/24}
+spec:
+  type: LoadBalancer
+  externalTrafficPolicy: Local
+  healthCheckNodePort: 30081
+  allocateLoadBalancerNodePorts: true
+  loadBalancerClass: example.com/lb
+  loadBalancerIP: 192.0.2.1
+  loadBalancerSourceRanges: [192.0.2.0/24]
+  selector: {app: shop}
+  ports: [{port: 80, nodePort: 30080}]
+`;
+  writeFileSync(manifests, `${JSON.stringify(running[0])}\n---${services}`);
+  return prepareSetup(await ownCluster({ manifests, service: 'shop', ...values }), 'r1', where);
+}
+
+test("the user's own Services become ClusterIP, without the fields of their types", async () => {
+  const setup = await ownManifests({});
+  const services = setup.applied.filter(({ kind }) => kind === 'Service');
+  expect(services.map(({ spec }) => spec)).toEqual([
+    { type: 'ClusterIP', selector: { app: 'cache' }, ports: [{ port: 6379 }] },
+    { type: 'ClusterIP', selector: { app: 'shop' }, ports: [{ port: 80 }] },
+  ]);
+  expect(services[1]?.metadata.annotations).toEqual({ team: 'a' });
+  expect(setup.closedServices).toEqual(['cache']);
+  expect(setup.remarks.join()).toMatch(/Service cache; --expose redis.*Service shop; --expose app/);
+});
+
+test.each([
+  [{ expose: ['app'] }, ['shop']],
+  [{ expose: ['redis'] }, ['cache']],
+  [{ assertOnly: true }, []],
+])("with %j the user's public Services are %j", async (values, names) => {
+  expect(publicNames(await ownManifests(values))).toEqual(names);
 });
 
 test('every LoadBalancer that we add has the source ranges and the annotations', async () => {
