@@ -1,4 +1,4 @@
-import type { ProviderName } from './plan.ts';
+import type { ProviderName, ProviderPlan } from './plan.ts';
 
 /** How a provider differs from the others. Known before it is opened, and then on its port. */
 export interface ProviderTraits {
@@ -77,4 +77,9 @@ export const providerTraits: Readonly<Record<ProviderName, ProviderTraits>> = {
 /** For a plan, whose provider may still be `auto`. That never chooses the user's cluster. */
 export function isUsersCluster(name: ProviderName | 'auto'): name is 'kubeconfig' {
   return name !== 'auto' && providerTraits[name].isUsersCluster;
+}
+
+/** Unless the plan asks for confinement, the gaps of a cluster that the user chose are no news. */
+export function warnsOfGaps({ confine, name, reuseCluster }: ProviderPlan): boolean {
+  return confine ?? !(isUsersCluster(name) || reuseCluster);
 }

@@ -159,7 +159,6 @@ const upward = [
   'run/find/multiple-setups.ts > setup',
   'run/load/load.ts > fault',
   'run/profile/lint-settings.ts > evidence',
-  'run/setup/start/deploy.ts > load',
   'run/watch/unpullable-images.ts > setup',
   'checker/applications/connections/rows.ts > warnings',
   'checker/availability/outage/surviving-gaps.ts > data',

@@ -1,6 +1,5 @@
 /** What a confined run refused, and which failures may only follow from that. */
 import type { Refusal } from '../../model/event/kube.ts';
-import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import { type Finding, isFailure } from '../../model/verdict/finding.ts';
 import { applicationChecks } from '../../model/verdict/subject.ts';
@@ -9,15 +8,10 @@ import { withMissingEvidence } from '../guards/evidence-steps.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { type CauseId, withCause } from './catalogue.ts';
 import { symptomsOfKind } from './cause.ts';
-import type { CauseContext } from './context.ts';
+import { type CauseContext, isUnreached } from './context.ts';
 import { loggedRefusal } from './lifecycle/crashes.ts';
 
 const addressOf = ({ host, port }: Refusal): string => `${host}:${port}`;
-
-/** Unless the plan asks for confinement, the gaps of a cluster that the user chose are no news. */
-export function warnsOfGaps({ provider }: Plan): boolean {
-  return provider.confine ?? (provider.name !== 'kubeconfig' && !provider.reuseCluster);
-}
 
 /** Undefined for a run that was not to be confined. */
 export function confinementOf({ events }: RunIndex): Report['confinement'] {
@@ -115,18 +109,19 @@ function refusalOfStoppedPod(
 }
 
 /**
- * For a pod that runs: the failure's own error must name the address. Redis's checks after a fault
+ * For a pod that runs: the failure's own error must point to the address. Redis's checks after a fault
  * are never meant, and neither is a connection without which the workload worked before.
  */
 function isNamedByFailure(
   refusal: Refusal,
   run: RunIndex,
   finding: Finding,
-  { repeats = [], fault }: CauseContext,
+  { repeats = [], fault, world }: CauseContext,
 ): boolean {
   const { host, port, pod } = refusal;
   if (!pod) return false;
-  if (finding.id === 'topology-formed') return names(finding.observed, addressOf(refusal));
+  if (finding.id === 'topology-formed')
+    return names(finding.observed, addressOf(refusal)) || isOfItsMaster(refusal, run, world);
   if (!fault || !applicationChecks.includes(finding.id)) return false;
   const before = run.events.filter(({ atUs }) => atUs <= (run.faults[0]?.beginUs ?? 0));
   const wasHarmless =
@@ -142,6 +137,24 @@ function isNamedByFailure(
   return (
     !wasHarmless &&
     [finding.observed, repeatedErrorText(own) ?? ''].some((text) => names(text, host))
+  );
+}
+
+/** Whether the pod lacks a master on that port. A master's name does not show its address. */
+function isOfItsMaster(
+  { pod, port }: Refusal,
+  run: RunIndex,
+  world: CauseContext['world'],
+): boolean {
+  const wrong = ofKind(run.events, 'broken').flatMap((event) => event.wrong ?? []);
+  const watched = [...world.sentinels]
+    .filter(([key]) => key.startsWith(`${pod?.uid}/`))
+    .flatMap(([, { sentinel }]) => sentinel?.masters ?? []);
+  // The violation has an address only for a master that is no pod of the set-up.
+  return (
+    symptomsOfKind(wrong, 'link-down').some(
+      (one) => one.pod === pod?.name && String(one.master).endsWith(`:${port}`),
+    ) || watched.some((master) => master.port === port && isUnreached(master))
   );
 }
 

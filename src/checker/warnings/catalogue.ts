@@ -1,9 +1,9 @@
+import { warnsOfGaps } from '../../model/provider-traits.ts';
 import { shell } from '../../model/verdict/fix.ts';
 import type { Risk } from '../../model/verdict/warning.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { howToShareLogin, uncomparedPasswords } from '../applications/assumed-logins.ts';
 import { connectionsAfterRelease, missingConnections } from '../applications/connections/rows.ts';
-import { warnsOfGaps } from '../causes/confinement.ts';
 import { evictionBeforeFault } from '../data/data-set.ts';
 import { inConfig, inWorkload } from '../fixes/advice.ts';
 import {
@@ -58,10 +58,12 @@ const entries = {
   'not-confined': {
     summary: 'Pods that were to be confined could reach addresses outside the test cluster',
     detect: ({ events, plan }) =>
-      ((warnsOfGaps(plan) && ofKind(events, 'confinement').at(-1)?.gaps) || []).map((gap) => ({
-        message: `The run was not confined: ${gap}`,
-        evidence: [gap],
-      })),
+      ((warnsOfGaps(plan.provider) && ofKind(events, 'confinement').at(-1)?.gaps) || []).map(
+        (gap) => ({
+          message: `The run was not confined: ${gap}`,
+          evidence: [gap],
+        }),
+      ),
     fix: {
       summary:
         'Close that gap, or set `confine: false` if the set-up names no address of production',

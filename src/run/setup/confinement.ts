@@ -1,5 +1,5 @@
 /** Keeps the pods of a run inside the test cluster, and records how far that held. */
-import { warnsOfGaps } from '../../checker/causes/confinement.ts';
+
 import { objectName } from '../../kube/manifest-source.ts';
 import { podState } from '../../kube/pod-state.ts';
 import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';
@@ -9,6 +9,7 @@ import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isPodOf, type PodState, restartsOf, workloadOf } from '../../model/kube/pod.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
+import { warnsOfGaps } from '../../model/provider-traits.ts';
 import { probeFields } from '../../source/server/probe-facts.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { PreparedStep } from '../../source/step.ts';
@@ -74,7 +75,7 @@ export function confinementGaps(
 }
 
 export function gapWarnings(plan: Plan, gaps: readonly string[]): readonly string[] {
-  return warnsOfGaps(plan) ? gaps.map((gap) => `the run is not confined: ${gap}`) : [];
+  return warnsOfGaps(plan.provider) ? gaps.map((gap) => `the run is not confined: ${gap}`) : [];
 }
 
 function gapsOf({ provider }: Plan, objects: readonly KubeObject[]): readonly string[] {

@@ -51,22 +51,22 @@ async function run(context: string | null, allowContext: string) {
   return { said, journal, ofHelm: provider.releases?.target.context };
 }
 
-test('a run, its plan, its Helm and its undo keep the last context, with a note', async () => {
+test('a run, its plan, its Helm and its undo keep the chosen context', async () => {
   const { prod, staging } = await twoClusters();
-  const { said, journal, ofHelm } = await run(null, 'staging');
-  expect(said).toEqual([expect.stringMatching(/context staging .* kubectl takes prod.*--context/)]);
+  const { journal, ofHelm } = await run('staging', 'staging');
   expect(ofHelm).toBe('staging');
   expect(journal).toMatchObject([{ context: 'staging' }]);
   await undoKubeconfigRun(journal[0] as Undo, signal);
-  const plan = { provider: { kubeconfig: null, context: null } };
+  const plan = { provider: { kubeconfig: null, context: 'staging' } };
   await livePlan(plan as never, { namespace: 'ns' } as never, signal);
   expect(staging.seen).toContain('GET /version');
   expect(prod.seen).toEqual([]);
 });
 
-test("kubectl's context needs --context beside --allow-context", async () => {
+test('files with different current contexts are refused without --context', async () => {
   const { prod, staging } = await twoClusters();
-  await expect(run(null, 'prod')).rejects.toThrow(/staging is not allowed.* with --context$/);
+  for (const allowed of ['prod', 'staging'])
+    await expect(run(null, allowed)).rejects.toThrow(/contexts \(prod, staging\).* --context$/);
   expect(prod.seen).toEqual([]);
   expect(await run('prod', 'prod')).toMatchObject({ said: [], ofHelm: 'prod' });
   expect(staging.seen).toEqual([]);
@@ -87,7 +87,7 @@ test.each([
     prefix: 'rkc:r1:',
   } as const;
   for (const attempt of [
-    () => run(null, 'staging'),
+    () => run('staging', 'staging'),
     () => undoKubeconfigRun(undo, signal),
     () => undoKeys(undo, signal, () => {}),
     () => onItsCluster(undo, signal, async () => {}),
