@@ -1,3 +1,4 @@
+import { warnsOfGaps } from '../../model/provider-traits.ts';
 import { shell } from '../../model/verdict/fix.ts';
 import type { Risk } from '../../model/verdict/warning.ts';
 import * as remedies from '../../remedy/remedies.ts';
@@ -55,15 +56,17 @@ import type { WarningEntry } from './warning.ts';
 
 const entries = {
   'not-confined': {
-    summary:
-      'The plan has provider.confine, but pods could reach addresses outside the test cluster',
-    detect: ({ events }) =>
-      (ofKind(events, 'confinement').at(-1)?.gaps ?? []).map((gap) => ({
-        message: `The run was not confined: ${gap}`,
-        evidence: [gap],
-      })),
+    summary: 'Pods that were to be confined could reach addresses outside the test cluster',
+    detect: ({ events, plan }) =>
+      ((warnsOfGaps(plan.provider) && ofKind(events, 'confinement').at(-1)?.gaps) || []).map(
+        (gap) => ({
+          message: `The run was not confined: ${gap}`,
+          evidence: [gap],
+        }),
+      ),
     fix: {
-      summary: 'Close that gap, or make sure that the set-up names no address of production',
+      summary:
+        'Close that gap, or set `confine: false` if the set-up names no address of production',
       at: [],
     },
   },
