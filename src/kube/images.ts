@@ -1,15 +1,13 @@
 import { UsageError } from '../model/errors.ts';
-import { asList, asMap, isMap, valueAt } from '../model/json-value.ts';
+import { isMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { type ImageName, isProgramPath, parseImageName } from './image-name.ts';
 import { withSourceOf } from './manifest-source.ts';
-import { podTemplatePath, withImages } from './pod-template.ts';
+import { withImages } from './pod-template.ts';
 import { isCustomResource } from './scope.ts';
 
 /** The image of our own pods. */
 export const ownImage = 'node:24-slim';
-/** Earlier releases ran our pods on this image, so a mapping from it applies to them too. */
-const formerOwnImage = parseImageName('node:24');
 /** The base of the Java clients' images. No manifest names it, so a mapping from it is always valid. */
 export const jreImage = 'eclipse-temurin:21-jre';
 
@@ -49,14 +47,14 @@ export function mapImages(
   const mapped = objects.map((object) => {
     const change = (image: string): string => {
       present.add(image);
-      const use = useOf(pairs, image, image === ownImage && runsOwnProgram(object));
+      const use = useOf(pairs, image);
       if (use !== null) used.set(`${use.from} ${image}`, use);
       return use?.to ?? image;
     };
     return withSourceOf(withAllImages(object, change), object);
   });
   for (const { pair } of rules) {
-    if (useOf([pair], jreImage, false) !== null) continue;
+    if (useOf([pair], jreImage) !== null) continue;
     if (allowUnused || [...used.values()].some((use) => use.from === pair.from)) continue;
     throw new UsageError(
       `image ${pair.from}=${pair.to} matches nothing; the manifests use ${[...present].sort().join(', ') || 'no image at all'}`,
@@ -93,29 +91,23 @@ function withImageFields(value: unknown, key: string, change: (image: string) =>
 
 /** The image for a pod of ours that is in no manifest. */
 export function mappedOwnImage(pairs: readonly ImagePair[]): string {
-  return useOf(pairs, ownImage, true)?.to ?? ownImage;
+  return mappedImage(pairs, ownImage);
 }
 
 /** What `--image` makes of an image that is in no manifest. */
 export function mappedImage(pairs: readonly ImagePair[], image: string): string {
-  return useOf(pairs, image, false)?.to ?? image;
+  return useOf(pairs, image)?.to ?? image;
 }
 
-function useOf(pairs: readonly ImagePair[], image: string, isOwn: boolean): ImageUse | null {
+function useOf(pairs: readonly ImagePair[], image: string): ImageUse | null {
   const parsed = parseImageName(image);
   const find = (matches: (from: ImageName) => boolean) =>
     pairs.find(({ from }) => matches(parseImageName(from)));
   const pair =
     find((from) => sameImage(from, parsed)) ??
-    find((from) => isOwn && sameImage(from, formerOwnImage)) ??
     find((from) => !from.tag && !from.digest && from.name === parsed.name);
   if (!pair) return null;
   return { from: pair.from, to: targetOf(pair.to, parseImageName(pair.from), parsed), image };
-}
-
-function runsOwnProgram(object: KubeObject): boolean {
-  const containers = valueAt(object, [...(podTemplatePath(object) ?? []), 'spec', 'containers']);
-  return asList(containers).some((one) => asList(asMap(one).command).includes('/app/pod.cjs'));
 }
 
 function sameImage(a: ImageName, b: ImageName): boolean {

@@ -43,14 +43,6 @@ export const projectionWarnings = {
       at: ['server-grace-period', ...inWorkload],
     },
   },
-  'projected-sync-time': {
-    summary:
-      'only in reports of earlier releases, and a false alarm: repl-timeout limits silence, not the length of a full sync',
-    fix: {
-      summary: 'Ignore this warning, and leave repl-timeout as it is',
-      at: [],
-    },
-  },
   'projected-backlog': {
     summary: 'projection: a restarting replica misses more than repl-backlog-size holds',
     detect: projectionDetector(restartAgainstBacklog),

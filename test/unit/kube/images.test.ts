@@ -106,17 +106,14 @@ spec: {containers: [{name: c, image: 'node:24-slim', command: [node, app.js]}]}
     'f.yaml',
   );
 
-  it("follows a mapping from node:24, which leaves a user's node:24-slim alone", () => {
+  it('does not follow a mapping from another tag', () => {
     const pairs = [{ from: 'node:24', to: 'mirror.example/node:24' }];
-    expect(mapImages(slim, pairs).objects.flatMap(imagesOf)).toEqual([
-      'mirror.example/node:24',
-      'node:24-slim',
-    ]);
+    expect(() => mapImages(slim, pairs)).toThrow('matches nothing');
   });
 
   it.each([
     [[], 'node:24-slim'],
-    [['node:24=a:1'], 'a:1'],
+    [['node:24=a:1'], 'node:24-slim'],
     [['node=mirror.example/node'], 'mirror.example/node:24-slim'],
     [['node=c:3', 'node:24=a:1', 'node:24-slim=b:2'], 'b:2'],
   ])('with %j is %s', (texts, image) => {
