@@ -1,4 +1,5 @@
 import { sameRoute } from '../expectations/route-changes.ts';
+import { traitsOf } from '../fault/catalogue.ts';
 import type { SetupFailure } from '../model/event/lifecycle.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { Plan } from '../model/plan.ts';
@@ -11,14 +12,14 @@ import type { StartSymptom } from '../model/verdict/symptom.ts';
  * Brings what earlier releases stored into today's shape, in memory; the files stay as they are.
  * Releases share version numbers and write `schemaVersion: 1`, so the fields of report.json tell
  * them apart:
- * - aa341914 has no `plan.faults.awayMs`;
- * - 11f00d1b has no `tool.checks`;
- * - 0e00f318 has no `operations.longestSurvivingGap`, although it had load.
+ * - the first has no `plan.faults.awayMs`;
+ * - the second has no `tool.checks`;
+ * - the third has no `operations.longestSurvivingGap`, although it had load.
  *
  * Missing events never make a report count as old, so evidence that lost lines stays inconclusive.
  */
 
-const checksOfAa341914: readonly CheckId[] = [
+const checksOfFirstRelease: readonly CheckId[] = [
   'topology-formed',
   'fault-landed',
   'load-sufficient',
@@ -37,8 +38,8 @@ const checksOfAa341914: readonly CheckId[] = [
   'auth-enforced',
 ];
 
-const checksOf11f00d1b: readonly CheckId[] = [
-  ...checksOfAa341914,
+const checksOfSecondRelease: readonly CheckId[] = [
+  ...checksOfFirstRelease,
   'single-master',
   'sentinels-agree',
   'no-ghosts',
@@ -47,7 +48,7 @@ const checksOf11f00d1b: readonly CheckId[] = [
   'expected-failure',
 ];
 
-function isAa341914({ plan, tool }: Report): boolean {
+function isOfFirstRelease({ plan, tool }: Report): boolean {
   return tool?.checks === undefined && plan.faults?.awayMs === undefined;
 }
 
@@ -59,10 +60,10 @@ export function isOfEarlierRelease({ tool, operations }: Report): boolean {
 
 /** A stored report.json in today's shape, with the checks that its version lacked. */
 export function migrateReport(stored: Report): Report {
-  const isFirst = isAa341914(stored);
-  const known = stored.tool?.checks ?? (isFirst ? checksOfAa341914 : checksOf11f00d1b);
+  const isFirst = isOfFirstRelease(stored);
+  const known = stored.tool?.checks ?? (isFirst ? checksOfFirstRelease : checksOfSecondRelease);
   const notApplicable = checkIds.filter((id) => !known.includes(id));
-  const report = notApplicable.length > 0 ? { ...stored, notApplicable } : stored;
+  const report = { ...withShownFields(stored), ...(notApplicable.length > 0 && { notApplicable }) };
   if (!isFirst) return report;
   const none = { count: 0, of: 0 };
   return {
@@ -73,6 +74,40 @@ export function migrateReport(stored: Report): Report {
     trials: stored.trials ?? { failovers: 0, red: none, lossy: none, outagesMs: [] },
   };
 }
+
+/** Adds the fields that the renderers read, as far as an older report's other fields tell them. */
+function withShownFields(stored: Report): Report {
+  const { operations, checks = [], faults = [], probes, workloads, patch } = stored;
+  // Those releases wrote 0 for what they could not count, so their 0 needs a passed check.
+  const isExact = (count: number, id: CheckId) =>
+    count > 0 || checks.some((check) => check.id === id && check.verdict === 'pass');
+  // They did not tell the pods that a fault added from the others.
+  const addsPods = () => faults.some(({ name }) => traitsOf(name).refusesClients);
+  return {
+    ...stored,
+    operations: operations && {
+      ...(isExact(operations.lost, 'counter-continuity') && { lostExact: true }),
+      ...(isExact(operations.duplicate, 'no-duplicates') && { duplicateExact: true }),
+      ...operations,
+    },
+    ...(probes && {
+      probes: probes.map((one) => ({ usesRedis: !!one.outageMs || 'lastError' in one, ...one })),
+    }),
+    ...(workloads && {
+      workloads: workloads.map((one) =>
+        one.notReadyMs && !addsPods() ? { outageMs: one.notReadyMs, ...one } : one,
+      ),
+    }),
+    // 1.2.0 wrote no migration.md.
+    ...(patch?.migrations?.[0] && { patch: { procedure: stepsInReport, ...patch } }),
+  };
+}
+
+const stepsInReport = {
+  file: 'report.json',
+  summary: 'The steps are in patch.migrations.',
+  isTested: false,
+};
 
 function migratePlan(plan: Plan): Plan {
   const { setup, faults, load } = plan;
@@ -94,7 +129,7 @@ function migrateStatistics(statistics: FailoverStatistics): FailoverStatistics {
 /** The events of a stored report in today's shape. `stored` is report.json as it was written. */
 export function migrateEvents(stored: Report, events: readonly RunEvent[]): readonly RunEvent[] {
   const typed = withPairing(events.map(withKinds));
-  return isAa341914(stored) ? withHeartbeats(typed.map(withExclusiveApp)) : typed;
+  return isOfFirstRelease(stored) ? withHeartbeats(typed.map(withExclusiveApp)) : typed;
 }
 
 /** Up to 1.4.0, a client was taken for a removed one that had its container and setting. */
@@ -165,14 +200,14 @@ export function migrateSuite(stored: SuiteReport): SuiteReport {
   return { ...stored, errors: stored.reasons.filter((reason) => !isOfRow(reason)) };
 }
 
-/** aa341914 did not measure others' traffic: it took the load for the only client of a user's app. */
+/** The first release took the load for the only client of a user's app, and measured no other. */
 function withExclusiveApp(event: RunEvent): RunEvent {
   return event.kind === 'app' && !event.own ? { ...event, exclusive: true } : event;
 }
 
 /**
- * aa341914 recorded changes only: a pod's state and a server's view held until the next one, except
- * within a `blind` event. Today's checker wants that confirmed every second. So the changes are
+ * The first release recorded changes only: a pod's state and a server's view held until the next,
+ * except within a `blind` event. Today's checker wants that confirmed every second. So the changes are
  * numbered, and confirmed at each host sample and at the end of each blind period.
  */
 function withHeartbeats(events: readonly RunEvent[]): readonly RunEvent[] {

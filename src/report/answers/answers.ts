@@ -276,7 +276,6 @@ function withoutElection({ verdict, faults }: Report): readonly string[] {
   ];
 }
 
-/** Reports of earlier releases have no budget. */
 function budgetTexts({ outageBudget }: Report['operations']): readonly string[] {
   if (!outageBudget) return [];
   const { ms, afterRefusal, countedMs } = outageBudget;

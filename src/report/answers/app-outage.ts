@@ -83,8 +83,7 @@ function ofProbes(report: Report): readonly AppOutage[] {
       atLeast: outageAtMostMs === null,
       uncertainMs: ms - outageMs,
       verdict,
-      // Earlier releases stored only what the worst fault showed.
-      usesRedis: verdict === 'fail' || (probe.usesRedis ?? (outageMs > 0 || 'lastError' in probe)),
+      usesRedis: verdict === 'fail' || probe.usesRedis === true,
       target: probeConditions(report, `probe:${name}`),
       text: `probe ${name} ${probeOutageText(probe)}${budgetText(budgetMs, afterRedis)}`,
     };
@@ -118,14 +117,11 @@ function stoodStillWithRedis({ verdict, outageMs, redisOutageMs }: WorkResult): 
   return verdict === 'fail' || (redisOutageMs > 0 && outageMs >= redisOutageMs / 2);
 }
 
-function ofWorkloads({ workloads = [], faults }: Report): readonly AppOutage[] {
+function ofWorkloads({ workloads = [] }: Report): readonly AppOutage[] {
   return workloads.flatMap(
     ({ name, verdict, notReadyMs, outageMs, usesRedis = true }): AppOutage | [] => {
-      if (verdict === null || notReadyMs === null) return [];
-      // Earlier releases did not tell the pods that the run added from the others.
-      const addsPods = faults.some((one) => traitsOf(one.name).refusesClients);
-      if (outageMs === undefined && notReadyMs > 0 && addsPods) return [];
-      const ms = outageMs ?? notReadyMs;
+      const ms = notReadyMs === 0 ? 0 : outageMs;
+      if (verdict === null || ms === undefined) return [];
       const atLeast = verdict !== 'pass';
       return {
         id: `not-ready:${name}`,

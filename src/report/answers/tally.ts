@@ -1,5 +1,4 @@
 import type { Report } from '../../model/report.ts';
-import type { CheckId } from '../../model/verdict/finding.ts';
 
 /** A number of requests, or a lower bound for it. */
 export interface Tally {
@@ -7,18 +6,12 @@ export interface Tally {
   readonly exact: boolean;
 }
 
-export function lostTally({ operations: o, checks }: Report): Tally {
-  return { count: o.lost, exact: o.lostExact ?? agrees(o.lost, checks, 'counter-continuity') };
+export function lostTally({ operations: o }: Report): Tally {
+  return { count: o.lost, exact: o.lostExact === true };
 }
 
-export function duplicateTally({ operations: o, checks }: Report): Tally {
-  const exact = o.duplicateExact ?? agrees(o.duplicate, checks, 'no-duplicates');
-  return { count: o.duplicate, exact };
-}
-
-/** Earlier versions wrote 0 for what they could not count, so their 0 needs a passed check. */
-function agrees(count: number, checks: Report['checks'], id: CheckId): boolean {
-  return count > 0 || checks.some((check) => check.id === id && check.verdict === 'pass');
+export function duplicateTally({ operations: o }: Report): Tally {
+  return { count: o.duplicate, exact: o.duplicateExact === true };
 }
 
 /** `12,345`. */

@@ -113,17 +113,12 @@ export function patchOutlook(patch: PatchReport): string {
 }
 
 function migrationSentences({ migrations = [], procedure }: PatchReport): string[] {
-  const needs = (reason: string) => `It needs a migration where Redis already runs (${reason})`;
-  if (procedure) {
-    const content = procedure.isTested ? 'the steps' : 'the risks, but no tested procedure';
-    const reasons = migrations.map(({ reason }) => reason).join('; ');
-    return [`${needs(reasons)}: ${procedure.file} has ${content}.`];
-  }
-  // Reports of 1.2.0 have a list for each reason.
-  return migrations.map(
-    ({ reason, steps }) =>
-      `${needs(reason)}: ${steps.map((step, at) => `${at + 1}. ${step}.`).join(' ')}`,
-  );
+  if (!procedure) return [];
+  const content = procedure.isTested ? 'the steps' : 'the risks, but no tested procedure';
+  const reasons = migrations.map(({ reason }) => reason).join('; ');
+  return [
+    `It needs a migration where Redis already runs (${reasons}): ${procedure.file} has ${content}.`,
+  ];
 }
 
 const maxDiffLines = { terminal: 60, page: 300 };
