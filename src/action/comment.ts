@@ -1,9 +1,10 @@
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describeError } from '../model/errors.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import { readTextOrNull } from '../platform/files.ts';
+import { writeOwnFile } from '../platform/own-files.ts';
 import { commentFile } from '../report/comment.ts';
 import { commentBytes, escapedCell, joinBlocks, withinLimit } from '../report/markdown.ts';
 import { markedTitle } from '../report/verdict-marks.ts';
@@ -83,7 +84,7 @@ function write(ending: Ending): void {
     // Without a report of this step, the report folder is the user's or that of another step.
     comment.inTemp ??= join(newTempFolder('comment'), commentFile);
     const file = comment.inReport ?? comment.inTemp;
-    writeFileSync(file, stepComment(comment.parts, ending));
+    writeOwnFile(file, stepComment(comment.parts, ending));
     setOutputs({ 'comment-file': file });
   } catch (error) {
     logAnnotation('warning', `the comment could not be written: ${describeError(error)}`, {});

@@ -1,9 +1,10 @@
 /** Leaves the whole check's answer in its report folder. */
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { UsageError } from '../model/errors.ts';
 import { shownIn } from '../platform/outlet.ts';
+import { writeOwnFile } from '../platform/own-files.ts';
 import { commentFile } from '../report/comment.ts';
 import { answerCards } from '../report/html/answer-cards.ts';
 import { causes } from '../report/html/first-screen.ts';
@@ -53,7 +54,7 @@ export function writeChangePage(
   }
   const stored = shownIn(withoutInputs(result));
   writeOverview(reportDir, changeOverview(stored, reportDir));
-  const write = (name: string, text: string) => writeFileSync(join(reportDir, name), text);
+  const write = (name: string, text: string) => writeOwnFile(join(reportDir, name), text);
   write('summary.md', withinLimit(changeMarkdown(stored, 'summary'), overviewFile));
   write(commentFile, withinLimit(changeMarkdown(stored, 'comment'), 'the report', commentBytes));
   return page;

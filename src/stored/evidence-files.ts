@@ -4,6 +4,7 @@ import { clientsFolder } from '../model/event/client.ts';
 import { canonicalJson } from '../model/json-value.ts';
 import type { EvidenceFile } from '../model/report.ts';
 import { sha256OfFile } from '../platform/files.ts';
+import { ownFiles } from '../platform/own-files.ts';
 import { sha256 } from '../platform/sha256.ts';
 
 /** The files that the verdict is based on. */
@@ -30,11 +31,14 @@ const parts: readonly (readonly [string, (report: JudgedBy) => unknown])[] = [
 
 /** The digests of a finished run's evidence, for report.json. */
 export function digestEvidence(reportDir: string, report: JudgedBy): readonly EvidenceFile[] {
+  const own = new Set(ownFiles(reportDir));
   return [
-    ...evidenceFiles(reportDir).map((file) => ({
-      file,
-      sha256: sha256OfFile(join(reportDir, file)),
-    })),
+    ...evidenceFiles(reportDir)
+      .filter((file) => own.has(file))
+      .map((file) => ({
+        file,
+        sha256: sha256OfFile(join(reportDir, file)),
+      })),
     ...parts.map(([file, part]) => ({ file, sha256: sha256OfValue(part(report)) })),
   ];
 }

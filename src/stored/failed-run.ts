@@ -10,6 +10,7 @@ import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
 import type { ReportedSettings } from '../model/setting-rules.ts';
 import { sha256OfFile } from '../platform/files.ts';
+import { moveOwnFiles } from '../platform/own-files.ts';
 import { toolVersion } from '../platform/tool-version.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import { allObjects } from '../source/select/left-out.ts';
@@ -17,7 +18,12 @@ import type { Source } from '../source/source.ts';
 import { chooseProvider } from '../source/target/choose-provider.ts';
 import { changedEvidence, sha256OfValue } from './evidence-files.ts';
 import { claimFolder } from './folder-claim.ts';
-import { checkReportFolder, openReportFolder, type ReportFolder } from './report-folder.ts';
+import {
+  checkReportFolder,
+  movableFiles,
+  openReportFolder,
+  type ReportFolder,
+} from './report-folder.ts';
 import { readStoredReport } from './stored-reports.ts';
 
 /** The name and folder of the run of the unpatched files. */
@@ -96,10 +102,8 @@ export function openKeepingFailedRun(stateDir: string, reportDir: string): Repor
     checkReportFolder(reportDir);
     claimFolder(resolve(reportDir));
     const before = join(reportDir, baseRun);
-    // The hidden marker stays.
-    const names = fs.readdirSync(reportDir).filter((name) => name !== baseRun && name[0] !== '.');
     openReportFolder(before).useReserve();
-    for (const name of names) fs.renameSync(join(reportDir, name), join(before, name));
+    moveOwnFiles(reportDir, before, movableFiles(reportDir, baseRun));
     saveFailedRun(stateDir, before, record);
   }
   return openReportFolder(reportDir, undefined, [baseRun]);

@@ -2,16 +2,12 @@
  * A command's claim on its report folder. The claim keeps other commands out, and lets a usage error
  * that only the cluster reveals leave the folder as it was.
  */
-import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { UsageError } from '../model/errors.ts';
 import { kernelId } from '../platform/kernel-clock.ts';
+import { marker, ownFiles, record, removeOwnFiles, writeMarker } from '../platform/own-files.ts';
 import { identify, isAlive } from '../platform/process-identity.ts';
-
-/** Marks a folder as ours, so that a later run may overwrite it. A second line names its owner. */
-export const marker = '.redis-k8s-chaos';
-const markerText = 'A report of redis-k8s-chaos. The next run may overwrite it.\n';
 
 /** The subfolder that keeps hard links to the earlier report's files while the command runs. */
 export const earlierFolder = '.earlier';
@@ -20,7 +16,8 @@ interface Claim {
   /** The outermost folder that did not exist. */
   readonly created: string | undefined;
   readonly wasMarked: boolean;
-  canRestore: boolean;
+  /** The files that are linked in `earlierFolder`; null if that failed. */
+  readonly earlier: readonly string[] | null;
 }
 
 /** By absolute path; null until the command first changes the folder. */
@@ -53,20 +50,18 @@ export function claimFolder(folder: string): void {
   const created = fs.mkdirSync(folder, { recursive: true });
   const wasMarked = fs.existsSync(join(folder, marker));
   const owner = claims.has(folder) && { ...identify(process.pid), place: folderIdentity(folder) };
-  writeMarker(folder, owner ? `${JSON.stringify(owner)}\n` : '');
+  if (isNested(folder)) record(dirname(folder), join(folder, marker));
+  writeMarker(folder, owner ? JSON.stringify(owner) : '');
   if (claims.get(folder) === null)
-    claims.set(folder, { created, wasMarked, canRestore: linkEarlierFiles(folder) });
+    claims.set(folder, { created, wasMarked, earlier: linkEarlierFiles(folder) });
 }
 
-/** Replaces the file, because a checkout may have a link in its place. */
-function writeMarker(folder: string, ownerLine: string): void {
-  const draft = join(folder, `${marker}.${randomUUID()}`);
-  try {
-    fs.writeFileSync(draft, markerText + ownerLine, { flag: 'wx' });
-    fs.renameSync(draft, join(folder, marker));
-  } finally {
-    fs.rmSync(draft, { force: true });
-  }
+/** A job is a child process of its command. */
+const isThisCommand = (pid: number) => pid === process.pid || pid === process.ppid;
+
+/** Whether this is the folder of one of the runs in this command's report folder. */
+export function isNested(folder: string): boolean {
+  return livingOwner(dirname(folder)).some(isThisCommand);
 }
 
 /** @throws UsageError if a living command has this folder, one around it or one inside it */
@@ -74,8 +69,7 @@ export function refuseUsedFolder(path: string): void {
   const around = [fs.realpathSync(path)];
   for (let at = around[0] ?? ''; at !== dirname(at); at = dirname(at)) around.push(dirname(at));
   const owners = around.flatMap(livingOwner);
-  // A job is a child process of its command.
-  if (owners.some((pid) => pid === process.pid || pid === process.ppid)) return;
+  if (owners.some(isThisCommand)) return;
   const inside = fs.globSync(`**/${marker}`, { cwd: path }).map((one) => dirname(join(path, one)));
   const [pid] = [...owners, ...inside.flatMap(livingOwner)];
   if (pid === undefined) return;
@@ -99,39 +93,40 @@ function livingOwner(folder: string): number[] {
   }
 }
 
-/** @returns false on a file system without hard links or without space */
-function linkEarlierFiles(folder: string): boolean {
+/** @returns null on a file system without hard links or without space */
+function linkEarlierFiles(folder: string): readonly string[] | null {
   try {
-    fs.rmSync(join(folder, earlierFolder), { recursive: true, force: true });
-    for (const entry of fs.readdirSync(folder, { recursive: true, withFileTypes: true })) {
-      const name = relative(folder, join(entry.parentPath, entry.name));
-      if (entry.isDirectory() || name === marker) continue;
+    const names = ownFiles(folder);
+    // A command that was killed has left its links, and so have its runs.
+    for (const name of [marker, ...names.filter((one) => basename(one) === marker)])
+      fs.rmSync(join(folder, dirname(name), earlierFolder), { recursive: true, force: true });
+    for (const name of names) {
       const link = join(folder, earlierFolder, name);
       fs.mkdirSync(dirname(link), { recursive: true });
       fs.linkSync(join(folder, name), link);
     }
-    return true;
+    return names;
   } catch {
-    return false;
+    return null;
   }
 }
 
-function release(folder: string, claim: Claim, isRefused: boolean): void {
-  const remove = (name: string) => fs.rmSync(join(folder, name), { recursive: true, force: true });
-  const earlier = join(folder, earlierFolder);
+function release(folder: string, { created, wasMarked, earlier }: Claim, isRefused: boolean): void {
   // A run that has finished keeps its report. An earlier report has a second link.
-  const isNew = (name: string) => fs.statSync(join(folder, name)).nlink === 1;
-  const restores =
-    isRefused && claim.canRestore && !fs.globSync('{,*/}report.json', { cwd: folder }).some(isNew);
+  const isNewReport = (name: string) =>
+    basename(name) === 'report.json' && fs.statSync(join(folder, name)).nlink === 1;
+  const restores = isRefused && earlier !== null && !ownFiles(folder).some(isNewReport);
   if (restores) {
-    for (const name of fs.readdirSync(folder))
-      if (name !== earlierFolder && name !== marker) remove(name);
-    for (const name of fs.existsSync(earlier) ? fs.readdirSync(earlier) : [])
-      fs.renameSync(join(earlier, name), join(folder, name));
-  }
-  remove(earlierFolder);
-  if (restores && !claim.wasMarked) remove(marker);
-  else writeMarker(folder, '');
-  if (restores && claim.created)
-    for (let at = folder; at !== dirname(claim.created); at = dirname(at)) fs.rmdirSync(at);
+    removeOwnFiles(folder);
+    const free = earlier.filter((name) => !fs.existsSync(join(folder, name)));
+    writeMarker(folder, '', free);
+    for (const name of free) {
+      fs.mkdirSync(dirname(join(folder, name)), { recursive: true });
+      fs.renameSync(join(folder, earlierFolder, name), join(folder, name));
+    }
+  } else writeMarker(folder);
+  fs.rmSync(join(folder, earlierFolder), { recursive: true, force: true });
+  if (restores && !wasMarked) fs.rmSync(join(folder, marker));
+  if (restores && created)
+    for (let at = folder; at !== dirname(created); at = dirname(at)) fs.rmdirSync(at);
 }

@@ -1,7 +1,8 @@
-import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { FaultRecord } from '../model/fault.ts';
 import { shownError } from '../platform/outlet.ts';
+import { ownFiles } from '../platform/own-files.ts';
 import type { NodeFile } from '../report/html/node-files.ts';
 import type { PageInput } from '../report/html/page.ts';
 
@@ -16,7 +17,9 @@ export async function reportPage(
   const { report } = input;
   try {
     const { htmlPage } = await import('../report/html/page.ts');
-    const logs = globSync('logs/**/*.log', { cwd: reportDir }).sort();
+    const logs = ownFiles(reportDir)
+      .filter((name) => name.startsWith('logs/'))
+      .sort();
     return htmlPage({ ...input, logs, files: nodeFilesOf(report.faults, reportDir) });
   } catch (error) {
     const text = `${report.verdict.toUpperCase()}: the page could not be built (${shownError(error)}); summary.md and report.json are complete`;

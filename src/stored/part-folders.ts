@@ -1,17 +1,18 @@
-import { cpSync, existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { copyFileSync, existsSync, readdirSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
 import { UsageError, WriteError } from '../model/errors.ts';
 import { isMap } from '../model/json-value.ts';
 import type { SuiteReport } from '../model/suite.ts';
 import type { StoredPart, SuiteHead } from '../model/suite-part.ts';
 import { shownIn } from '../platform/outlet.ts';
+import { marker, prepareFile } from '../platform/own-files.ts';
 import { type CommentedRun, commentFile, overviewComment } from '../report/comment.ts';
 import { suitePage } from '../report/html/suite-page.ts';
 import type { PartResult } from '../report/merge/merge-parts.ts';
 import { isDeciding } from '../report/suite/suite.ts';
 import { suiteMarkdown } from '../report/suite/suite-table.ts';
 import { hasResult, isSuiteFolder, readStoredSuite } from './judge-suite.ts';
-import { openReportFolder, type ReportFolder } from './report-folder.ts';
+import { makeWayForPatch, openReportFolder, type ReportFolder } from './report-folder.ts';
 import { foldersBelow, readStoredReport, refuseInputs } from './stored-reports.ts';
 
 /**
@@ -93,7 +94,15 @@ export function writeMergedSuite(
     for (const id of runs.keys()) {
       const target = join(merged.path, id);
       try {
-        cpSync(join(folder, id), target, { recursive: true });
+        const entries = readdirSync(join(folder, id), { recursive: true, withFileTypes: true });
+        const names = entries
+          .filter((entry) => entry.isFile() && entry.name !== marker)
+          .map((entry) => relative(folder, join(entry.parentPath, entry.name)));
+        for (const name of names) makeWayForPatch(join(merged.path, name));
+        for (const name of names) {
+          prepareFile(join(merged.path, name));
+          copyFileSync(join(folder, name), join(merged.path, name));
+        }
       } catch (cause) {
         throw new WriteError(target, cause);
       }

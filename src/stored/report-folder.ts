@@ -3,15 +3,16 @@ import {
   accessSync,
   constants,
   existsSync,
-  mkdirSync,
+  globSync,
   readdirSync,
   rmSync,
   statSync,
-  writeFileSync,
 } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { UsageError, WriteError } from '../model/errors.ts';
-import { claimFolder, earlierFolder, marker, refuseUsedFolder } from './folder-claim.ts';
+import { marker, ownFiles, removeOwnFiles, writeOwnFile } from '../platform/own-files.ts';
+import { reportNames } from '../platform/report-names.ts';
+import { claimFolder, isNested, refuseUsedFolder } from './folder-claim.ts';
 
 /**
  * Keeps space free for the report itself, in case the evidence fills the disk; the page alone may
@@ -20,6 +21,9 @@ import { claimFolder, earlierFolder, marker, refuseUsedFolder } from './folder-c
  */
 const reserve = '.reserve';
 const reserveBytes = 2560 * 1024;
+
+/** These stay until a new patch replaces them, because the patched files yield no patch. */
+const patchFiles = ['fix.patch', 'cure.patch', 'migration.md'];
 
 export interface ReportFolder {
   readonly path: string;
@@ -35,7 +39,8 @@ export interface ReportFolder {
 
 /**
  * Checks whether a report may be written to this folder; touches nothing.
- * @throws UsageError when the folder holds files that are not ours, is in use, or is not writable
+ * @throws UsageError when the folder is not ours, has another's file under a name of ours, is in
+ * use, or is not writable
  */
 export function checkReportFolder(path: string): void {
   const full = resolve(path);
@@ -44,12 +49,19 @@ export function checkReportFolder(path: string): void {
       throw new UsageError(`--report-dir ${path} is a file; name a folder`);
     }
     const names = readdirSync(full);
-    if (names.length > 0 && !names.includes(marker)) {
+    if (names.length > 0 && !names.includes(marker) && !isNested(full)) {
       throw new UsageError(
         `--report-dir ${path} holds files that are not a report of ours (${names.slice(0, 3).join(', ')}); name an empty or a new folder`,
       );
     }
     if (names.length > 0) refuseUsedFolder(path);
+    const own = new Set(ownFiles(full));
+    const other = globSync(reportNames, { cwd: full }).find((name) => !own.has(name));
+    if (other !== undefined) {
+      throw new UsageError(
+        `--report-dir ${path} holds ${other}, which is not ours but has the name of a report's file; move it, or name another folder`,
+      );
+    }
   }
   let parent = full;
   while (!existsSync(parent)) parent = dirname(parent);
@@ -64,7 +76,8 @@ export function checkReportFolder(path: string): void {
 }
 
 /**
- * Creates the folder, removes the last report from it, marks it as ours and reserves space.
+ * Creates the folder, marks it as ours, removes our earlier files except for patches, and reserves
+ * space.
  * @param kept the names of the entries that stay
  * @throws UsageError when the folder cannot be created, WriteError when there is no space
  */
@@ -77,9 +90,8 @@ export function openReportFolder(
   const full = resolve(path);
   try {
     claimFolder(full);
-    const staying = [...kept, marker, earlierFolder];
-    for (const name of readdirSync(full).filter((one) => !staying.includes(one)))
-      rmSync(join(full, name), { recursive: true, force: true });
+    const stale = ownFiles(full).filter((name) => !patchFiles.includes(basename(name)));
+    removeOwnFiles(full, outside(kept, stale));
   } catch (cause) {
     if (isNoRoom(cause)) throw new WriteError(full, cause);
     throw new UsageError(`--report-dir ${path} cannot be written: ${(cause as Error).message}`, {
@@ -89,14 +101,9 @@ export function openReportFolder(
   const write = (name: string, content: string | Buffer) => {
     const file = join(full, name);
     try {
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, content);
+      makeWayForPatch(file);
+      writeOwnFile(file, content);
     } catch (cause) {
-      try {
-        rmSync(file, { force: true }); // half a report.json reads as one that was edited
-      } catch {
-        // The folder stays.
-      }
       const error = new WriteError(file, cause);
       onFailure(error);
       throw error;
@@ -105,6 +112,22 @@ export function openReportFolder(
   // Random bytes, because a compressing file system would reserve no space for zeros.
   write(reserve, randomBytes(reserveBytes));
   return { path: full, write, useReserve: () => rmSync(join(full, reserve), { force: true }) };
+}
+
+/** A new patch must not stand beside the migration or the cure of an earlier one. */
+export function makeWayForPatch(file: string): void {
+  if (basename(file) !== patchFiles[0]) return;
+  const earlier = ownFiles(dirname(file)).filter((name) => patchFiles.includes(name));
+  removeOwnFiles(dirname(file), earlier);
+}
+
+/** The files of a folder's report that move with it; those below `kept` and its patch do not. */
+export function movableFiles(folder: string, kept: string): string[] {
+  return outside([kept, reserve, ...patchFiles], ownFiles(folder));
+}
+
+function outside(entries: readonly string[], names: readonly string[]): string[] {
+  return names.filter((name) => !entries.includes(name.split(sep)[0] ?? ''));
 }
 
 function isNoRoom(error: unknown): boolean {

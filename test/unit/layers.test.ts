@@ -563,18 +563,20 @@ test('whoever fills a report folder, a summary or a comment filters what goes th
 test('no other code writes a file', () => {
   const writes = /\b(writeFile|appendFile|createWriteStream|copyFile|cp|writeSync)(Sync)?\(/;
   const output = [
-    'action/comment.ts',
     'action/history.ts',
-    'change/change-page.ts',
     'lint/sarif.ts',
     'platform/ndjson/torn-line.ts',
     'platform/ndjson/writer.ts',
-    'stored/folder-claim.ts',
-    'stored/overview.ts',
+    'platform/own-files.ts',
     'stored/part-folders.ts',
-    'stored/report-folder.ts',
   ];
   const usersFiles = ['fix/user-files.ts', 'init/new-files.ts'];
+  expect(filesWith(onHost, /(?<!function )\bwriteOwnFile\(/)).toEqual([
+    'action/comment.ts',
+    'change/change-page.ts',
+    'stored/overview.ts',
+    'stored/report-folder.ts',
+  ]);
   // These write private copies, caches and state, which nobody is shown.
   const isPrivate =
     /^(change\/base\/|kube\/helm\/|patch\/draft|platform\/(private-folder|program-download)|provider\/|run\/(client-package|undo)\/|source\/render\/|stored\/failed-run)/;

@@ -3,6 +3,7 @@ import { createWriteStream, existsSync, truncateSync, type WriteStream } from 'n
 import { promisify } from 'node:util';
 import { gzip, gzipSync } from 'node:zlib';
 import { WriteError } from '../../model/errors.ts';
+import { prepareFile } from '../own-files.ts';
 import { appendAfterLastLine, cutTornLine } from './torn-line.ts';
 
 /**
@@ -35,6 +36,12 @@ export function emptyNdjson(path: string): Buffer {
 }
 
 export function openNdjson(path: string, onFailure: (error: WriteError) => void): NdjsonWriter {
+  try {
+    prepareFile(path);
+  } catch (cause) {
+    onFailure(new WriteError(path, cause));
+    return { write() {}, async close() {} };
+  }
   const stream: WriteStream = createWriteStream(path, { flags: 'w', highWaterMark: 1 << 18 });
   let failed = false;
   const fail = (cause: unknown) => {

@@ -31,7 +31,7 @@ export interface Records {
   readonly redact: Redact;
   /** The user's progress display; secrets are hidden before they get there. */
   readonly progress: Progress;
-  /** The reports to compare this run with. They were read before the folder was emptied. */
+  /** The reports to compare this run with. They were read before this run replaced them. */
   readonly earlier: readonly Report[];
   /** When the run began, in ISO 8601. */
   readonly startedAt: string;
@@ -56,7 +56,7 @@ interface RecordsOptions {
   readonly kept?: readonly string[] | undefined;
 }
 
-/** Opens the files of a run in the plan's report folder, which this empties. */
+/** Opens the files of a run in the plan's report folder, in place of the earlier report. */
 export function openRecords({ plan, setup, clock, ...options }: RecordsOptions): Records {
   let hide = hidingSecretsOf(plan, setup);
   hide(''); // a filter that cannot be built ends the run before it touches anything

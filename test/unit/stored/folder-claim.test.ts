@@ -4,7 +4,8 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { UsageError } from '../../../src/model/errors.ts';
-import { marker, usingReportFolder } from '../../../src/stored/folder-claim.ts';
+import { marker } from '../../../src/platform/own-files.ts';
+import { usingReportFolder } from '../../../src/stored/folder-claim.ts';
 import { checkReportFolder, openReportFolder } from '../../../src/stored/report-folder.ts';
 import { foldersBelow } from '../../../src/stored/stored-reports.ts';
 import { openWorkspace, startTool, type Workspace } from '../../support/run-tool.ts';
@@ -48,12 +49,14 @@ function contents(folder: string): Record<string, string> {
   );
 }
 
-function writeEarlierReport(): void {
-  for (const path of [dir, join(dir, 'before')]) {
-    const folder = openReportFolder(path);
-    folder.useReserve();
-    folder.write('report.json', 'earlier');
-  }
+function writeEarlierReport(): Promise<void> {
+  return usingReportFolder(dir, async () => {
+    for (const path of [dir, join(dir, 'before')]) {
+      const folder = openReportFolder(path);
+      folder.useReserve();
+      folder.write('report.json', 'earlier');
+    }
+  });
 }
 
 test("a link in the marker's place is replaced, and its target stays", async () => {
@@ -110,7 +113,7 @@ describe('a folder in use', () => {
   });
 
   test('is free once its owner was killed, and the earlier report does not pass for a result', async () => {
-    writeEarlierReport();
+    await writeEarlierReport();
     const owner = await startOwner(dir);
     owner.kill('SIGKILL');
     await once(owner, 'exit');
@@ -140,7 +143,7 @@ describe('a late error', () => {
     ).rejects.toBe(error);
 
   test('of usage leaves the earlier report', async () => {
-    writeEarlierReport();
+    await writeEarlierReport();
     const before = contents(dir);
     await failing(dir, new UsageError('wrong'));
     expect(contents(dir)).toEqual(before);
@@ -157,7 +160,7 @@ describe('a late error', () => {
     ['of usage after a finished run', new UsageError('wrong'), 'report.json'],
     ['of another kind', new Error('broken'), 'events.ndjson'],
   ])('%s leaves only the new files', async (_, error, name) => {
-    writeEarlierReport();
+    await writeEarlierReport();
     await failing(dir, error, name);
     expect(Object.keys(contents(dir)).sort()).toEqual([marker, '.reserve', name]);
     expect(contents(dir)[name]).toBe('new');
@@ -166,7 +169,7 @@ describe('a late error', () => {
   test.each(['run', 'suite', 'fix'])(
     'that the provider finds in %s changes no file',
     async (command) => {
-      writeEarlierReport();
+      await writeEarlierReport();
       fs.writeFileSync(join(workspace.dir, 'redis.yaml'), redis);
       const kubeconfig = '{apiVersion: v1, kind: Config, clusters: [], contexts: [], users: []}';
       fs.writeFileSync(join(workspace.dir, 'empty.yaml'), kubeconfig);
