@@ -8,7 +8,7 @@ import { chooseProvider, obstacleOf, refuseObstacle } from '../source/target/cho
 import { whereOf } from '../source/target/where.ts';
 import { type FailedRun, inputsOf, saveFailedRun } from '../stored/failed-run.ts';
 import { usingReportFolder } from '../stored/folder-claim.ts';
-import { needsSecondRun, replaceByRun, settleByRun, withAttemptsLeft } from './jobs/second-run.ts';
+import { needsSecondRun, settleByRun, withAttemptsLeft } from './jobs/second-run.ts';
 import { runPlan } from './run.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
 import { refuseMissingDisks } from './setup/disks.ts';
@@ -42,30 +42,22 @@ type LaunchResult = RunResult & Pick<FailedRun, 'reported'>;
 export type Launch = typeof launch;
 
 /**
- * The entry of every run. It makes a second run if the install failed with early probes, or if only
- * stalls left the first without a verdict.
+ * The entry of every run. It makes a second run if only stalls left the first without a verdict.
  * @throws UsageError before anything is touched
  */
 export function launch(plan: Plan, options: LaunchOptions): Promise<LaunchResult> {
   const { progress, signal } = options;
   const { reportDir } = plan;
-  const again = (next: Plan, secondRun: RunOptions['secondRun']): Promise<LaunchResult> => {
-    const runId = newRunId();
-    options.onSecondRun?.(runId);
-    return launchOnce(next, { ...options, runId, secondRun });
-  };
   return usingReportFolder(reportDir, async () => {
     const first = await launchOnce(plan, options);
-    if (first.needsRealDelays && first.failure === null) {
-      progress.say('the install failed with early probes: installing again with the real delays');
-      return replaceByRun(reportDir, () => again(plan, 'early-probes'));
-    }
     if (options.leavesStalls || signal.aborted || !needsSecondRun(first)) return first;
     progress.say('only stalls left the run without a verdict: deploying again, once');
     const next = withAttemptsLeft(plan, first.report);
-    const { ranAgain, ...result } = await settleByRun(reportDir, first, () =>
-      again(next, 'host-stall'),
-    );
+    const { ranAgain, ...result } = await settleByRun(reportDir, first, () => {
+      const runId = newRunId();
+      options.onSecondRun?.(runId);
+      return launchOnce(next, { ...options, runId, secondRun: 'host-stall' });
+    });
     if (ranAgain?.decidedBy === 'second-run') return result;
     progress.say('the second run ended without a verdict, so the first one counts');
     return { ...result, failure: signal.aborted ? signal.reason : null };
@@ -117,8 +109,7 @@ async function launchOnce(plan: Plan, options: LaunchOptions): Promise<LaunchRes
   progress.end();
   // `fix` makes its own first run with these options.
   const isPlain = lintSettings && !(read || options.freshInstall || options.newImages);
-  const counts = result.failure === null && !result.needsRealDelays;
-  if (inputs && isPlain && counts && result.report.verdict === 'fail')
+  if (inputs && isPlain && result.failure === null && result.report.verdict === 'fail')
     saveFailedRun(stateDir, result.reportDir, { inputs, reported });
   return { ...result, reported };
 }

@@ -8,7 +8,6 @@ import { checkStart } from './check-plan.ts';
 import { hidingSecretsOf, openRecords } from './evidence/records.ts';
 import { recordSettingFindings } from './profile/lint-settings.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
-import { hasFailedInstall } from './setup/start/early-probes.ts';
 import { prepareRun } from './stages/1-prepare.ts';
 import { executeRun } from './stages/2-execute.ts';
 import { judgeRun } from './stages/3-judge.ts';
@@ -58,12 +57,7 @@ async function runStages(options: RunOptions): Promise<RunResult> {
   const judgement = judgeRun(execution, records);
   const leftovers = await cleanUpRun(execution, judgement, records, options.signal);
   const ended = { ...execution, environment, judgement, leftovers };
-  const needsRealDelays =
-    environment?.hasProbedEarly === true &&
-    hasFailedInstall(records.recorder.events, judgement.now().findings);
-  if (!needsRealDelays) return reportRun(options, ended, records, signal);
-  const withoutPatch = { ...options, patchLint: undefined, verifyPatch: undefined };
-  return { ...(await reportRun(withoutPatch, ended, records, signal)), needsRealDelays };
+  return reportRun(options, ended, records, signal);
 }
 
 /** Whether the user asked us to stop. */

@@ -26,19 +26,11 @@ function nodesMissing(nodes: number, { notReadyAfterMs, evictAfterMs }: NodeLoss
 const rootlessMissing =
   'without root, every container runs as your user; runAsUser, runAsGroup and fsGroup have no effect';
 
-const earlyProbes =
-  'the install tried startup and readiness probes before their initialDelaySeconds were over, so an install that fails only with the real delays goes unnoticed; --assert-only keeps the delays';
-
 /** How this provider differs from a real cluster, for the report. */
-export function fidelityOf(
-  nodes: number,
-  nodeLoss: NodeLossTimings,
-  hasProbedEarly = false,
-): readonly string[] {
+export function fidelityOf(nodes: number, nodeLoss: NodeLossTimings): readonly string[] {
   return [
     ...alwaysMissing,
     ...nodesMissing(nodes, nodeLoss),
     ...(isRootless() ? [rootlessMissing] : []),
-    ...(hasProbedEarly ? [earlyProbes] : []),
   ];
 }

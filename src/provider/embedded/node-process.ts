@@ -34,7 +34,6 @@ interface PendingCall {
 
 /** The process of the embedded node: starts it, sends it calls, and ends it. */
 export class NodeProcess {
-  hasProbedEarly = false;
   readonly #child: ChildProcess;
   readonly #pending = new Map<number, PendingCall>();
   readonly #log: (line: string) => void;
@@ -163,7 +162,7 @@ export class NodeProcess {
   }
 
   #boot(options: NodeProcessOptions): Promise<unknown> {
-    const { namespace, nodes, zones, nodeLoss, probesEarly, signal } = options;
+    const { namespace, nodes, zones, nodeLoss, signal } = options;
     return new Promise((resolve, reject) => {
       const settle = <T>(then: (value: T) => void) => {
         return (value: T) => {
@@ -182,7 +181,7 @@ export class NodeProcess {
       signal.addEventListener('abort', onAbort, { once: true });
       if (signal.aborted) return onAbort();
       this.#child.once('message', () => {
-        this.#send({ kind: 'start', options: { namespace, nodes, zones, nodeLoss, probesEarly } });
+        this.#send({ kind: 'start', options: { namespace, nodes, zones, nodeLoss } });
       });
     });
   }
@@ -190,7 +189,6 @@ export class NodeProcess {
   #receive(message: FromAgent): void {
     if (message.kind === 'log') this.#log(message.line);
     else if (message.kind === 'fatal') this.#fail(message.reason);
-    else if (message.kind === 'probed-early') this.hasProbedEarly = true;
     else if (message.kind === 'ready') this.#ready?.resolve(undefined);
     else if (message.kind === 'reply') this.#pending.get(message.id)?.resolve(message.reply);
     else if (message.kind === 'failure') {

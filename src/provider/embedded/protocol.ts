@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { LogPosition, LogRead } from '../../model/kube/log-read.ts';
 import type { Disturbance, DisturbanceProof, PodRef } from '../disturbance.ts';
-import type { DiskOptions, EvictionAnswer, HoldRef, UnconfirmedPod } from '../provider.ts';
+import type { DiskOptions, EvictionAnswer, HoldRef } from '../provider.ts';
 import type { NodeLossTimings } from './agent/machines.ts';
 
 /**
@@ -71,7 +71,6 @@ export interface AgentCalls {
   healDisturbance: { request: { name: string }; reply: boolean };
   breakNode: { request: { node: string; how: 'stop' | 'cut' }; reply: null };
   provideDisks: { request: DiskOptions; reply: null };
-  endEarlyProbes: { request: null; reply: readonly UnconfirmedPod[] };
   syncDisks: { request: null; reply: null };
   cutPower: { request: { node: string }; reply: null };
   powerLossProof: { request: { claim: string }; reply: DisturbanceProof };
@@ -91,7 +90,6 @@ export interface AgentOptions {
   readonly nodes: number;
   readonly zones?: number | undefined;
   readonly nodeLoss: NodeLossTimings;
-  readonly probesEarly?: boolean | undefined;
 }
 
 export type ToAgent =
@@ -119,6 +117,4 @@ export type FromAgent =
   | { readonly kind: 'failure'; readonly id: number | null; readonly error: RemoteError }
   /** The run cannot go on; every call fails with this reason from now on. */
   | { readonly kind: 'fatal'; readonly reason: string }
-  /** A probe has passed before its delay was over. */
-  | { readonly kind: 'probed-early' }
   | { readonly kind: 'log'; readonly line: string };

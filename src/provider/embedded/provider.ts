@@ -26,7 +26,7 @@ export interface EmbeddedOptions extends ProviderOptions {
  */
 export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> {
   const { namespace, log, signal, undo } = options;
-  const { nodes = 1, zones, probesEarly } = options;
+  const { nodes = 1, zones } = options;
   const nodeLoss = {
     notReadyAfterMs: options.nodeLoss?.notReadyAfterMs ?? realNodeLoss.notReadyAfterMs,
     evictAfterMs: options.nodeLoss?.evictAfterMs ?? realNodeLoss.evictAfterMs,
@@ -36,7 +36,6 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
     nodes,
     zones,
     nodeLoss,
-    probesEarly,
     log,
     signal,
   });
@@ -54,8 +53,7 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
     environment: () => ({
       provider: 'embedded',
       kubernetes: 'embedded (imitates 1.34)',
-      fidelity: [...fidelityOf(nodes, nodeLoss, agent.hasProbedEarly), ...fidelity],
-      ...(agent.hasProbedEarly && { hasProbedEarly: true }),
+      fidelity: [...fidelityOf(nodes, nodeLoss), ...fidelity],
     }),
     apply: async (objects, abort) => {
       ({ fidelity } = await agent.call('apply', { objects }, abort));
@@ -119,7 +117,6 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
     provideDisks: async (disks, abort) => {
       await agent.call('provideDisks', disks, abort);
     },
-    endEarlyProbes: (abort) => agent.call('endEarlyProbes', null, abort),
     syncDisks: async (abort) => {
       await agent.call('syncDisks', null, abort);
     },

@@ -21,7 +21,6 @@ import { holdingDrillJobs } from '../setup/drill.ts';
 import { fittingRequests } from '../setup/fit-requests.ts';
 import { generatorJob } from '../setup/harness/generator-job.ts';
 import { bothSides, replacingImages } from '../setup/replace-images.ts';
-import { mayProbeEarly } from '../setup/start/early-probes.ts';
 import { supplyStandIns } from '../setup/start/supply-stand-ins.ts';
 import { afterSteps } from '../setup/steps/after-steps.ts';
 import { unwatchedPods } from '../setup/steps/operator-logs.ts';
@@ -79,8 +78,6 @@ export async function executeRun(
       clientImages: builtImages(clients),
       needs: setup,
       fitted: plan.provider,
-      // A second run has no third that could install with the real delays.
-      probesEarly: mayProbeEarly(plan, setup) && !options.secondRun,
       undo,
       signal,
       chose,

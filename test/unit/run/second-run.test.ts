@@ -2,9 +2,7 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { parseAllDocuments } from 'yaml';
 import { InterruptedError } from '../../../src/model/errors.ts';
-import type { RunEvent } from '../../../src/model/event.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Report } from '../../../src/model/report.ts';
 import { resultText } from '../../../src/report/result-text.ts';
@@ -13,7 +11,6 @@ import { needsSecondRun } from '../../../src/run/jobs/second-run.ts';
 import { launch } from '../../../src/run/launch.ts';
 import * as running from '../../../src/run/run.ts';
 import type { RunResult } from '../../../src/run/run-options.ts';
-import { hasFailedInstall, mayProbeEarly } from '../../../src/run/setup/start/early-probes.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf } from '../action/report.ts';
 import { calmContext, failed, passed, stalled } from './jobs/scripted-jobs.ts';
@@ -121,72 +118,3 @@ test('an interrupted second run leaves the first report in place', async () => {
     stored: ['verdict inconclusive'],
   });
 });
-
-test.each([{ report: passed }, { report: stalled() }, interrupted])(
-  'an install that failed with early probes gives way to $report.verdict',
-  async (second) => {
-    expect(await launched([{ report: failed, needsRealDelays: true }, second])).toMatchObject({
-      verdict: second.report.verdict,
-      runs: ['first 3', 'early-probes 3'],
-      stored: ['first-run/verdict fail', `verdict ${second.report.verdict}`],
-    });
-  },
-);
-
-test('only a run that gave up before any fault has a failed install', () => {
-  const events = (...kinds: string[]) => kinds.map((kind) => ({ kind }) as RunEvent);
-  const unformed = [findingOf({ id: 'topology-formed', verdict: 'fail' })];
-  expect(hasFailedInstall(events('broken'), [])).toBe(true);
-  expect(hasFailedInstall([], unformed)).toBe(true);
-  expect(hasFailedInstall(events('fault', 'broken'), unformed)).toBe(false);
-  expect(hasFailedInstall(events('infrastructure'), [])).toBe(false);
-});
-
-test('an install that no probe can have spoilt is not repeated', () => {
-  const unformed = (id) => [findingOf({ id: 'topology-formed', verdict: 'fail', cause: { id } })];
-  const places = (asksPeers) => [
-    { kind: 'places', servers: [{ kind: 'data', script: { asksPeers } }] },
-  ];
-  expect(hasFailedInstall([{ kind: 'refused-start' }], unformed('container-crashes'))).toBe(false);
-  expect(hasFailedInstall(places(false), unformed('container-crashes'))).toBe(true);
-  expect(hasFailedInstall(places(false), unformed('independent-masters'))).toBe(false);
-  expect(hasFailedInstall(places(true), unformed('independent-masters'))).toBe(true);
-});
-
-test('a plan that tests or times the install keeps the real delays', () => {
-  expect(mayProbeEarly(plan, deployed())).toBe(true);
-  expect(mayProbeEarly(withFaults({ assertOnly: true }).plan, deployed())).toBe(false);
-  const timed = { ...plan, assert: { ...plan.assert, greenWithinMs: 5000 } };
-  expect(mayProbeEarly(timed, deployed())).toBe(false);
-});
-
-function deployed(...more) {
-  const text = readFileSync(join(import.meta.dirname, '../../../manifests/sentinel-proxy.yaml'));
-  const objects = [...parseAllDocuments(String(text)).map((one) => one.toJS()), ...more];
-  return { objects, selector: 'named', app: { service: 'app', own: true } };
-}
-
-test.each(['Job', 'Deployment'])("a %s of the user's keeps the real delays", (kind) => {
-  const client = (labels) => ({
-    kind,
-    metadata: { name: 'client' },
-    spec: { template: { metadata: { labels }, spec: { containers: [{ image: 'node:24' }] } } },
-  });
-  expect(mayProbeEarly(plan, deployed(client({})))).toBe(false);
-  const ofApp = deployed(client({ 'redis-k8s-chaos/part': 'app' }));
-  expect(mayProbeEarly(plan, ofApp)).toBe(true);
-  expect(mayProbeEarly(plan, { ...ofApp, app: { service: 'app', own: false } })).toBe(false);
-});
-
-test.each([
-  [60, true],
-  [61, false],
-])(
-  'a liveness probe with a delay of %i s allows early probes: %s',
-  (initialDelaySeconds, allows) => {
-    const setup = deployed();
-    const [server] = setup.objects.find(({ spec }) => spec?.template).spec.template.spec.containers;
-    server.livenessProbe = { tcpSocket: { port: 6379 }, initialDelaySeconds };
-    expect(mayProbeEarly(plan, setup)).toBe(allows);
-  },
-);

@@ -95,11 +95,6 @@ async function startNode(options: AgentOptions): Promise<CallHandlers> {
     fifos: new FifoPool(tools),
     disks: new Disks(store),
     machines: new Machines(options.nodeLoss, () => performance.now()),
-    earlyProbes: {
-      isOn: options.probesEarly === true,
-      unconfirmed: new Set(),
-      onPass: () => tell({ kind: 'probed-early' }),
-    },
     nextSerial: () => ++serial,
     fail: (step, error) =>
       tell({

@@ -168,13 +168,6 @@ export function callHandlers(
       node.disks.provide(options);
       return null;
     },
-    endEarlyProbes: () => {
-      node.earlyProbes.isOn = false;
-      return [...node.earlyProbes.unconfirmed].map(({ pod, dueMs }) => ({
-        pod,
-        leftMs: dueMs - performance.now(),
-      }));
-    },
     syncDisks: async () => {
       await node.disks.sync();
       return null;

@@ -21,7 +21,6 @@ import {
   waitExcludingStalls,
 } from '../../watch/stall-aware-wait.ts';
 import { podsOf } from '../../watch/world.ts';
-import { endEarlyProbes } from './early-probes.ts';
 import { watchForGivingUp } from './give-up.ts';
 import { throwIfInfrastructureFailed } from './infrastructure-failure.ts';
 import { recordLogs, throwIfFormingPodFailed, watchStarts } from './ready.ts';
@@ -35,12 +34,6 @@ const noReplicaMs = 10_000;
  * @throws SetupBroken when that does not happen; the checker says which invariant failed
  */
 export async function awaitSettled(context: TopologyContext): Promise<Expectation> {
-  const expectation = await settle(context);
-  // A real attempt may take back a pod's early readiness.
-  return (await endEarlyProbes(context)) ? settle(context) : expectation;
-}
-
-async function settle(context: TopologyContext): Promise<Expectation> {
   const { recorder, clock, plan, setup, topology } = context;
   const starting = watchStarts(context, 'redis');
   const refuseCrowded = refuseCrowdedPods(context);

@@ -1,7 +1,6 @@
 import { recordEvent } from '../store/kube-events.ts';
 import type { Container, Pod, Probe } from '../store/pod-objects.ts';
 import type { ObjectStore } from '../store/store.ts';
-import { type EarlyProbes, startEarly } from './early-probes.ts';
 import type { AttemptOutcome } from './probe-attempt.ts';
 import { startProbe } from './probe-worker.ts';
 
@@ -11,7 +10,6 @@ interface ContainerProbesOptions {
   readonly container: Container;
   /** When the container started, by `performance.now()`. */
   readonly containerStartMs: number;
-  readonly early?: EarlyProbes | undefined;
   readonly attempt: (
     probe: Probe,
     timeoutMs: number,
@@ -36,7 +34,6 @@ export function startProbes(options: ContainerProbesOptions): ContainerProbes {
   const stops: { readiness: boolean; stop: () => void }[] = [];
   let ended = false;
   let leaving = false;
-  const early = startEarly(options);
 
   const run = (
     name: 'Startup' | 'Liveness' | 'Readiness',
@@ -49,13 +46,8 @@ export function startProbes(options: ContainerProbesOptions): ContainerProbes {
       probe,
       containerStartMs: options.containerStartMs,
       eager: name !== 'Liveness',
-      attempt: async (timeoutMs, signal) => {
-        const outcome = await options.attempt(probe, timeoutMs, signal);
-        if (readiness && outcome.ok) early.end();
-        return outcome;
-      },
+      attempt: (timeoutMs, signal) => options.attempt(probe, timeoutMs, signal),
       onFailure: (message) => {
-        if (name !== 'Liveness') early.revoke();
         recordEvent(store, pod, 'Warning', 'Unhealthy', `${name} probe failed: ${message}`);
       },
       onResult: (ok, message) => {
@@ -78,13 +70,8 @@ export function startProbes(options: ContainerProbesOptions): ContainerProbes {
     options.onStarted();
     const { livenessProbe, readinessProbe } = container;
     if (livenessProbe) run('Liveness', livenessProbe, (ok) => !ok && options.onDead(livenessProbe));
-    if (readinessProbe) {
-      early.tryReadiness();
-      run('Readiness', readinessProbe, options.onReady);
-    } else {
-      early.end();
-      options.onReady(true);
-    }
+    if (readinessProbe) run('Readiness', readinessProbe, options.onReady);
+    else options.onReady(true);
   };
 
   const { startupProbe } = container;
@@ -103,12 +90,10 @@ export function startProbes(options: ContainerProbesOptions): ContainerProbes {
   return {
     stop: () => {
       ended = true;
-      early.end();
       for (const { stop } of stops) stop();
     },
     terminating: () => {
       leaving = true;
-      early.end();
       for (const { readiness, stop } of stops) if (!readiness) stop();
     },
   };

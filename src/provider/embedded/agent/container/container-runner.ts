@@ -251,7 +251,6 @@ export class ContainerRunner {
       pod,
       container,
       containerStartMs,
-      early: node.earlyProbes,
       attempt: (probe, timeoutMs, signal) => attempt({ pod, exec }, probe, timeoutMs, signal),
       onStarted: () => this.#record.set({ started: true }),
       onReady: (ready) => this.#record.set({ ready }),

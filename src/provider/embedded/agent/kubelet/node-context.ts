@@ -1,5 +1,4 @@
 import { systemClock } from '../../../../platform/clock.ts';
-import type { EarlyProbes } from '../container/early-probes.ts';
 import type { FifoPool } from '../fifo-pool.ts';
 import type { ImageStore } from '../image/images.ts';
 import type { Tools } from '../image/tools.ts';
@@ -18,7 +17,6 @@ export interface NodeContext {
   readonly disks: Disks;
   /** The machines behind the nodes. Only the kubelet of a machine that is up does anything. */
   readonly machines: Machines;
-  readonly earlyProbes: EarlyProbes;
   /** There is only one user, so no other user ids and no chown. */
   readonly rootless: boolean;
   /** Returns a number that no other pod of this run has had. */
