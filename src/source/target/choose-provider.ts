@@ -1,6 +1,6 @@
 import { isProgramPath } from '../../kube/image-name.ts';
 import { InfrastructureError } from '../../model/errors.ts';
-import type { Plan, ProviderName } from '../../model/plan.ts';
+import { isShipped, type Plan, type ProviderName } from '../../model/plan.ts';
 import type { Setup } from '../setup.ts';
 import type { ImageChange } from '../upgrade/image-changes.ts';
 import { type DescribedRollout, objectsAfter } from '../upgrade/rollout.ts';
@@ -11,8 +11,8 @@ export type ProviderNeeds = Partial<Pick<Setup, 'objects' | 'redisPorts' | 'imag
 };
 
 /**
- * The provider that a plan means; `auto` is embedded where it can run the set-up and can tell apart
- * the images of an upgrade, otherwise kind.
+ * The provider that a plan means; `auto` is embedded where it can run the set-up in its major
+ * version and can tell apart the images of an upgrade, otherwise kind.
  * @throws InfrastructureError when the requested provider cannot run here, with a remedy
  */
 export async function chooseProvider(
@@ -26,25 +26,38 @@ export async function chooseProvider(
   const { probeEmbedded } = await import('../../provider/embedded/probe.ts');
   const probe = await probeEmbedded(signal);
   if (probe.ok) {
-    const { hiddenRefusal, operatorObstacle } = await import('./embedded-obstacle.ts');
-    const obstacle =
-      name === 'auto'
-        ? ((await obstacleOf(plan, needs)) ?? operatorObstacle(plan, needs.objects ?? []))
-        : null;
-    if (obstacle === null || (await whyNotKind(plan, signal)) !== null) {
+    const { hiddenRefusal } = await import('./embedded-obstacle.ts');
+    const { objects = [], upgrade } = needs;
+    const next = upgrade ? objectsAfter(objects, upgrade) : objects;
+    const why = name === 'auto' ? await whyKind(plan, needs, next) : null;
+    if (why === null || (await whyNotKind(plan, signal)) !== null) {
       // Embedded refuses the other obstacles itself, but would pass this one.
-      const { objects = [], upgrade } = needs;
-      const hidden = await hiddenRefusal(upgrade ? objectsAfter(objects, upgrade) : objects);
+      const hidden = await hiddenRefusal(next);
       if (hidden !== null) throw new InfrastructureError(hidden);
       return providerForImageChanges(plan, needs.imageChanges ?? [], say);
     }
-    say(`using kind, because embedded cannot run this set-up: ${obstacle.split('; ')[0]}`);
+    say(`using kind, because ${why}`);
     return 'kind';
   }
   if (name === 'auto' && !mapsToProgram(plan)) return 'kind';
   throw new InfrastructureError(
     `the embedded provider cannot run here: ${probe.reason}; ${probe.remedy}; or use --provider kind`,
   );
+}
+
+/** Why `auto` prefers kind. A shipped set-up is a demonstration, which any local server suits. */
+async function whyKind(
+  plan: Plan,
+  needs: ProviderNeeds,
+  next: Setup['objects'],
+): Promise<string | null> {
+  const { operatorObstacle, otherMajorVersion } = await import('./embedded-obstacle.ts');
+  const { objects = [] } = needs;
+  const obstacle = (await obstacleOf(plan, needs)) ?? operatorObstacle(plan, objects);
+  if (obstacle !== null) return `embedded cannot run this set-up: ${obstacle.split('; ')[0]}`;
+  if (isShipped(plan.setup)) return null;
+  const other = (await otherMajorVersion(objects)) ?? (await otherMajorVersion(next));
+  return other && `on embedded, ${other}; --provider embedded accepts that`;
 }
 
 /**

@@ -25,7 +25,7 @@ import {
   refuseImageScripts,
   whyNoStandIn,
 } from '../../provider/embedded/image-scripts.ts';
-import { knows, optionTooNew } from '../../redis/versions.ts';
+import { knows, listedUpTo, optionTooNew } from '../../redis/versions.ts';
 import { operatorsIn } from '../parts/operators.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { awaitedKinds } from '../scheduling/planned-pods.ts';
@@ -115,6 +115,17 @@ export async function hiddenRefusal(declared: readonly KubeObject[]): Promise<st
       .find(({ release }) => local.version !== null && knows(local, release))?.option;
     if (option !== undefined)
       return `${called}, which takes the option ${option} that the image's version lacks; remove the option, or run with --provider kind`;
+  }
+  return null;
+}
+
+/** The first image for which a local server of another product or major version would run. */
+export async function otherMajorVersion(declared: readonly KubeObject[]): Promise<string | null> {
+  // A tag such as `latest` means the newest release.
+  const majorOf = ({ family, version }: StandIn['named']) =>
+    `${family} ${Number.parseInt(version ?? listedUpTo[family], 10)}`;
+  for await (const { called, standIn } of localServers(forEmbedded(declared).objects)) {
+    if (majorOf(standIn.named) !== majorOf(standIn.local)) return called;
   }
   return null;
 }

@@ -11,6 +11,7 @@ import { chooseRows } from '../../../../src/run/suite/choice.ts';
 import { readFacts } from '../../../../src/run/suite/facts.ts';
 import { upgradeFromBase } from '../../../../src/run/upgrade-from-base.ts';
 import { selectionRemarks } from '../../../../src/source/select/plan-selection.ts';
+import * as obstacles from '../../../../src/source/target/embedded-obstacle.ts';
 import { folderOf } from '../../kube/manifest-files.ts';
 import {
   account,
@@ -47,6 +48,11 @@ function apart(replicas: number, more: object = {}): readonly KubeObject[] {
   const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } };
   return [store({ pod: { affinity, ...more }, spec: { replicas } })];
 }
+
+// Here `auto` means embedded, whichever server this machine has.
+beforeEach(() => {
+  vi.spyOn(obstacles, 'otherMajorVersion').mockResolvedValue(null);
+});
 
 describe('the nodes of a plan that names none', () => {
   test('are the fewest that fit on kind, and a remark says so', async () => {
