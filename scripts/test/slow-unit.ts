@@ -61,6 +61,7 @@ export const slowUnit: string[] = [
   'cli/bad-input',
   'cli/check-command',
   'cli/launcher',
+  'cli/own-checkout',
   'cli/plan-command',
   'cli/released-folders',
   'cli/released-init',

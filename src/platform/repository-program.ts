@@ -3,11 +3,13 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { redactByPattern } from '../model/text/secret-patterns.ts';
-import { print } from './outlet.ts';
+import { requireOwnCheckout } from './own-checkout.ts';
 import { type ProcessOptions, runProcess } from './process.ts';
 import { withoutInputs } from './program-error.ts';
 
 interface ProgramOptions extends Omit<ProcessOptions, 'onStderr'> {
+  /** The file that the program evaluates; left out for a command. */
+  readonly file?: string;
   /** Hides the secrets that the caller knows. */
   readonly redact?: (text: string) => string;
   /** Standard output is no data, so it stands in for an empty standard error. */
@@ -26,17 +28,18 @@ interface ProgramResult {
 const maxSaidLength = 64_000;
 /** A shorter value is in a message by chance too often. */
 const minValueLength = 8;
-/** A workflow command, which GitHub's runner shows as an annotation. */
-const forkWarning =
-  "::warning title=redis-k8s-chaos::starting a program of the repository on pull_request_target; if the checkout is a fork's, that fork can reach this job's secrets and token; use pull_request\n";
 
-/** The caller checks the consent and chooses the variables. @throws the signal's reason */
+/**
+ * The caller checks the consent and chooses the variables.
+ * @throws UsageError where a fork could have chosen the program; the signal's reason
+ */
 export async function runRepositoryProgram(
   program: string,
   args: readonly string[],
-  { redact = redactByPattern, showsStdout, ...options }: ProgramOptions,
+  { redact = redactByPattern, showsStdout, file, ...options }: ProgramOptions,
 ): Promise<ProgramResult> {
-  if (process.env.GITHUB_EVENT_NAME === 'pull_request_target') print(forkWarning, 'stderr');
+  await requireOwnCheckout(options.cwd ?? '.', options.signal);
+  if (file) await requireOwnCheckout(file, options.signal);
   let stderr = '';
   const onStderr = (text: string): void => {
     stderr += text;

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { findFault, isDrill } from '../fault/catalogue.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
@@ -8,6 +9,14 @@ import type { PlanSource } from '../plan/plan-source.ts';
 import { emptySource } from '../plan/plan-source.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { inputLabel, readInputText } from '../platform/input-text.ts';
+import { commandPaths } from '../platform/own-checkout.ts';
+
+/** The lists of claims that neither a plan file nor a flag gave. A copy of a plan keeps its list. */
+const defaultClaims = new WeakSet<Plan['faults']['claims']>();
+
+export function hasWrittenClaims({ faults }: Plan): boolean {
+  return !defaultClaims.has(faults.claims);
+}
 
 /**
  * Combines the plan file with flags or inputs into one plan.
@@ -20,7 +29,7 @@ export async function planFrom(
   signal?: AbortSignal,
 ): Promise<Plan> {
   const file = planPath === null ? null : await readPlan(planPath, signal);
-  return resolvePlan(file, flags, {
+  const plan = resolvePlan(file, flags, {
     seed: randomInt(2 ** 32),
     provider,
     traits: {
@@ -31,6 +40,9 @@ export async function planFrom(
       isDrill,
     },
   });
+  if (!(flags.values.claims ?? file?.values.claims)) defaultClaims.add(plan.faults.claims);
+  commandPaths.reports.add(resolve(plan.reportDir));
+  return plan;
 }
 
 /** @throws UsageError for a folder, and for a file that is no plan */
@@ -40,6 +52,7 @@ export async function readPlan(path: string, signal?: AbortSignal): Promise<Plan
       `cannot read the plan ${path}: it is a folder; use --manifests for manifests, or --chart for a chart`,
     );
   }
+  commandPaths.plans.add(resolve(path));
   return parsePlan(await readInputText(path, 'the plan', signal), inputLabel(path));
 }
 

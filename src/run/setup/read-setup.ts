@@ -1,6 +1,7 @@
 import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import { standardInput } from '../../platform/input-text.ts';
+import { requireOwnCheckout } from '../../platform/own-checkout.ts';
 import { requireReferences } from '../../source/login/secret-references.ts';
 import { prepareSteps } from '../../source/prepare-steps.ts';
 import type { Setup } from '../../source/setup.ts';
@@ -32,6 +33,9 @@ export async function readSetup(
   given: Where,
   signal: AbortSignal,
 ): Promise<ReadSetup> {
+  // A step's command would be refused only once the cluster is up.
+  const steps = [...(plan.setup.steps ?? []), ...(plan.faults.toSteps ?? [])];
+  if (steps.some(({ command }) => command)) await requireOwnCheckout('.', signal);
   const where = await withPipedManifests(plan, given, signal);
   const read = await readFitted(plan, (fitted) => readOnce(fitted, runId, where, signal), signal);
   await refuseGaps(read, signal);

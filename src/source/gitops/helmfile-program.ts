@@ -80,6 +80,7 @@ async function build(
     program,
     [`--file=${path}`, `--environment=${environment}`, 'build', ...flags],
     {
+      file: path,
       timeoutMs,
       signal,
       // Without Helm's secrets plugin it cannot decrypt. When debugging, it prints the values.

@@ -74,11 +74,6 @@ async function renderedText(
   isAllowed: boolean,
   signal: AbortSignal,
 ): Promise<string> {
-  if (process.env.GITHUB_EVENT_NAME === 'pull_request_target') {
-    throw new UsageError(
-      "setup.render: nothing is rendered on pull_request_target, where a fork's command could reach the repository's secrets; use pull_request",
-    );
-  }
   if (!isAllowed) {
     throw new UsageError(
       'setup.render runs a command of the repository, so only run and suite start it; if you trust the plan, add --run-render (in the Action, run-render: true)',

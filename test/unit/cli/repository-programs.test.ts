@@ -149,13 +149,3 @@ test('a plan file cannot allow its own command', async () => {
   await expect(api.lint({ plan: 'render.yaml' })).rejects.toThrow(/:4:.*cannot allow that/);
   expect(hasRendered()).toBe(false);
 });
-
-test.each([
-  ['pull_request_target', true],
-  ['pull_request', false],
-])('on %s, helmfile starts after a warning: %s', async (event, warns) => {
-  const env = { ...workspace.env, GITHUB_EVENT_NAME: event };
-  const { stderr } = await startTool({ ...workspace, env }, ['run', 'plan.yaml']).result;
-  expect(hasStarted(), stderr).toBe(true);
-  expect(/^::warning .*pull_request_target.*secrets/m.test(stderr), stderr).toBe(warns);
-});
