@@ -115,6 +115,15 @@ function partLines({ part, merged }: SuiteHead): readonly string[] {
   ];
 }
 
+function inferenceLines(
+  suite: SuiteHead & { readonly inferredClaims?: readonly string[] },
+): readonly string[] {
+  return (suite.inferredClaims ?? []).map(
+    (claim) =>
+      `The claim ${claim} is inferred, because every server saves to a PersistentVolumeClaim; to accept a failure in that class, write claims: [one-pod].`,
+  );
+}
+
 export function contextLines({ environment, suite, rows }: SuiteReport): readonly string[] {
   const budget = suite.budgetMs === null ? '' : ` of a budget of ${formatMs(suite.budgetMs)}`;
   const jobs = suite.jobs === undefined ? '' : ` with ${suite.jobs} jobs`;
@@ -129,6 +138,7 @@ export function contextLines({ environment, suite, rows }: SuiteReport): readonl
   return [
     environment === null ? took : `${environment}; ${took}`,
     ...partLines(suite),
+    ...inferenceLines(suite),
     ...rows.flatMap(({ id, ranAgain }) => (ranAgain ? ranAgainText(id, ranAgain) : [])),
     ...(unclaimed.length > 0
       ? [

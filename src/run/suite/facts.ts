@@ -3,8 +3,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { defaultFault } from '../../model/fault.ts';
+import { defaultFault, type FaultClass } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
+import { inferredClaims } from '../../source/parts/inferred-claims.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
 import { installOnly } from '../../source/plan-from.ts';
 import type { Setup } from '../../source/setup.ts';
@@ -19,8 +20,9 @@ import { canFailOver } from './failover-ability.ts';
 export interface SuiteFacts extends SetupFacts {
   /** As the user's files declare it. */
   readonly setup: Setup;
-  /** The user's plan; with an empty list of steps if its source brings an operator. */
+  /** The user's plan with the inferred claims, and a list of steps if its source brings an operator. */
   readonly plan: Plan;
+  readonly inferredClaims: readonly FaultClass[];
 }
 
 type Options = Pick<Parameters<typeof launch>[1], 'runId' | 'stateDir' | 'progress' | 'signal'>;
@@ -31,12 +33,15 @@ export async function readFacts(given: Plan, options: Options): Promise<SuiteFac
   // A delete without a hold suits every set-up and provider.
   const trial = planOf(given, { id, fault: defaultFault, hold: 'none' }, { failovers: 1 });
   const { setup, steps } = await checkPlan(trial, signal);
-  const plan = steps ? { ...given, setup: { steps: [], ...given.setup } } : given;
+  const inferred = inferredClaims(given, setup.objects);
+  const faults = { ...given.faults, claims: [...given.faults.claims, ...inferred] };
+  const plan = { ...given, faults, ...(steps && { setup: { steps: [], ...given.setup } }) };
   const provider = await chooseProvider(trial, signal, setup);
   const running = (steps && (await installed(plan, options))) ?? setup;
   const topology = running.topology ?? (running.sentinelPorts.size > 0 ? 'sentinel' : 'unknown');
   return {
     plan,
+    inferredClaims: inferred,
     provider,
     setup,
     objects: running.objects,

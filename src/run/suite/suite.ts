@@ -60,16 +60,25 @@ async function runBattery(plan: Plan, options: SuiteOptions): Promise<SuiteResul
   refuseSharedCluster(plan, options.jobs);
   checkReportFolder(plan.reportDir);
   const facts = await readFacts(plan, { runId: suiteId, stateDir, progress, signal });
+  const { inferredClaims } = facts;
+  const claiming = { ...plan, faults: facts.plan.faults };
   const allRows = chooseRows(facts.plan, facts, options.only);
   refuseUnrunnableRows(allRows);
   const part: StoredPart | undefined = options.part && {
     ...options.part,
     rows: assignRows(allRows, options.part.count),
-    ...suiteDigests(plan, facts.provider, facts.setup, await renderingsOf(plan, signal)),
+    ...suiteDigests(claiming, facts.provider, facts.setup, await renderingsOf(plan, signal)),
   };
   const rows = part ? rowsOfPart(allRows, part) : allRows;
   const tool = { version: toolVersion };
-  const head = { id: suiteId, seed: plan.seed, startedAt, budgetMs, ...(part && { part }) };
+  const head = {
+    id: suiteId,
+    seed: plan.seed,
+    startedAt,
+    budgetMs,
+    ...(part && { part }),
+    ...(inferredClaims.length > 0 && { inferredClaims }),
+  };
   const folder = openReportFolder(plan.reportDir);
   if (part) {
     // If this process is killed, `merge` must not take the finished rows for runs of their own.
