@@ -37,6 +37,8 @@ function openJob() {
   for (const [name, text] of Object.entries(files)) write(name, text);
   const helmfile = (rest: string) => write('../bin/helmfile', `#!/bin/sh\n${rest}\n`, 0o755);
   helmfile(': > "$0.started"; exit 1');
+  for (const name of ['docker', 'podman', 'kind'])
+    write(`../bin/${name}`, `#!/bin/sh\n: > "${bin}/asked"; exit 1\n`, 0o755);
   for (const line of ['init', 'add .', 'commit -m main', 'commit --allow-empty -m head']) git(line);
   const [main, head] = [git('rev-parse HEAD^'), git('rev-parse HEAD')];
   async function run(event: string, owner: string, line: string, ref = 'refs/heads/main') {
@@ -56,10 +58,11 @@ function openJob() {
       GITHUB_REF: ref,
       GITHUB_SHA: main,
     };
-    const args = (line.startsWith('lint') ? line : `${line} --provider embedded`).split(' ');
+    const args = (line.startsWith('lint') ? line : `${line} --provider kind`).split(' ');
     const { exitCode, stdout, stderr } = await startTool({ ...workspace, dir, env }, args).result;
     const hasStarted = existsSync(join(bin, 'helmfile.started'));
-    return { exitCode, said: stdout + stderr, hasStarted };
+    const wantsCluster = existsSync(join(bin, 'asked'));
+    return { exitCode, said: stdout + stderr, hasStarted, wantsCluster };
   }
   return { write, helmfile, git, run };
 }
@@ -70,6 +73,7 @@ const started = { hasStarted: true };
 const refused = (why: string) => ({
   exitCode: 64,
   hasStarted: false,
+  wantsCluster: false,
   said: expect.stringMatching(`${why}. Use \`pull_request\``.replaceAll(' ', '\\s+')),
 });
 
@@ -84,7 +88,6 @@ test.each([
 ])("on %s, a fork's commit is refused by %s", async (event, line) => {
   const result = await openJob().run(event, 'fork', line);
   expect(result).toMatchObject(refused('is at another commit'));
-  expect(result.said).not.toContain('provision');
 });
 
 test.each([
@@ -95,9 +98,9 @@ test.each([
   expect(await openJob().run(event, owner, line)).toMatchObject(started);
 });
 
-test("a step's command is accepted in an own commit", async () => {
-  const { exitCode, said } = await openJob().run('workflow_run', 'own', 'plan steps.yaml');
-  expect(exitCode, said).toBe(0);
+test("a run with a step's command goes on to its cluster from an own commit", async () => {
+  const result = await openJob().run('workflow_run', 'own', 'run steps.yaml --client none');
+  expect(result).toMatchObject({ exitCode: 3, wantsCluster: true });
 });
 
 test.each([
@@ -144,7 +147,7 @@ test.each<[string, boolean, (job: Job) => unknown]>([
   const line = `lint render.yaml --run-render --base ${base}`;
   expect(await job.run('pull_request_target', 'own', line)).toMatchObject(
     isRendered
-      ? { exitCode: 0, said: expect.stringContaining('Redis is unchanged') }
+      ? { exitCode: 0, said: expect.stringContaining('Also in the base') }
       : refused('base is at another commit'),
   );
 });
