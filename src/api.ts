@@ -16,7 +16,7 @@ import { allowingPrograms } from './model/release-file.ts';
 import type { Report } from './model/report.ts';
 import { printable } from './model/text/printable.ts';
 import { didYouMean } from './model/text/suggestion.ts';
-import { type FailOn, parseFailOn } from './model/verdict/warning.ts';
+import { defaultFailOn, type FailOn, parseFailOn } from './model/verdict/warning.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from './plan/plan-source.ts';
 import { shown, shownCall } from './platform/outlet.ts';
 import { filterOf } from './redact/filter.ts';
@@ -44,7 +44,7 @@ export interface AbortOptions {
 
 /** What is tested. Each option is the flag of its name; paths start at the working folder. */
 export interface SetupOptions extends AbortOptions {
-  /** The path of a plan file, which the other options override. */
+  /** The path of a plan file, which the other options override. Without a set-up, the only plan. */
   readonly plan?: string | undefined;
   readonly topology?: TopologyName | undefined;
   readonly manifests?: string | readonly string[] | undefined;
@@ -84,7 +84,8 @@ export async function run(options: RunOptions = {}): Promise<Report> {
     const { lintSettings } = await import('./lint/reported.ts');
     const { stateDir } = await import('./platform/state-dir.ts');
     const { planFrom } = await import('./source/plan-from.ts');
-    const plan = await planFrom(setup.plan ?? null, flagsOf(setup), 'auto', signal);
+    const planPath = await planPathOf(setup, signal);
+    const plan = await planFrom(planPath, flagsOf(setup), 'auto', signal);
     (await import('./source/render/command.ts')).forgetRendering(plan.setup);
     const { report, failure } = await launch(allowingPrograms(plan), {
       runId: newRunId(),
@@ -94,7 +95,7 @@ export async function run(options: RunOptions = {}): Promise<Report> {
       keepsV8Flags: true,
       lintSettings,
       patchLint: await import('./lint/proposals.ts'),
-      invocation: { planPath: setup.plan ?? null, flags: flagsOf(setup).values },
+      invocation: { planPath, flags: flagsOf(setup).values },
     });
     if (failure instanceof InterruptedError) throw failure;
     return report;
@@ -123,7 +124,7 @@ export async function lint(options: SetupOptions = {}): Promise<LintResult> {
   return abortable(checked(options), async (signal) => {
     const linter = await import('./lint/lint.ts');
     signal.throwIfAborted();
-    return linter.lint(options.plan ?? null, flagsOf(options), signal);
+    return linter.lint(await planPathOf(options, signal), flagsOf(options), signal);
   });
 }
 
@@ -182,7 +183,8 @@ export async function fix(options: FixOptions): Promise<FixResult> {
   return withProgress(options, async (progress, signal) => {
     const fixer = await import('./fix/fix.ts');
     const { stateDir } = await import('./platform/state-dir.ts');
-    const request = { planPath: setup.plan ?? null, flags: flagsOf(setup), write, lintOnly, only };
+    const planPath = await planPathOf(setup, signal);
+    const request = { planPath, flags: flagsOf(setup), write, lintOnly, only };
     return fixer.fix(request, { stateDir: stateDir(), progress, signal, keepsV8Flags: true });
   });
 }
@@ -200,20 +202,20 @@ export interface ChangeOptions extends RunOptions {
  * It changes the working folder while it reads the base, so no other call may overlap it.
  */
 export async function checkChange(options: ChangeOptions): Promise<ChangeResult> {
-  const { onProgress: _, base, failOn = 'failure', lintOnly = false, ...setup } = checked(options);
+  const { onProgress: _, base, failOn, lintOnly = false, ...setup } = checked(options);
   if (typeof base !== 'string')
     throw new UsageError('option base: expected a folder or a Git revision');
   if (typeof lintOnly !== 'boolean') throw new UsageError('option lintOnly: expected a boolean');
   const request = {
     base,
-    planPath: setup.plan ?? null,
     source: flagsOf(setup),
-    failOn: parseFailOn('option failOn', failOn, true),
+    failOn: parseFailOn('option failOn', failOn ?? defaultFailOn(lintOnly), true),
     ...(!lintOnly && { permit: allowingPrograms }),
   };
   return alone(options, async (context) => {
     const { checkAgainstRef } = await import('./change/against-ref.ts');
-    return checkAgainstRef(request, lintOnly ? null : context, context.signal);
+    const planPath = await planPathOf(setup, context.signal);
+    return checkAgainstRef({ ...request, planPath }, lintOnly ? null : context, context.signal);
   });
 }
 
@@ -232,10 +234,17 @@ export async function judgeEdits(options: EditsOptions): Promise<CureResult> {
     throw new UsageError('option base: expected a folder or a Git revision');
   if (!Array.isArray(accepted) || accepted.some((name) => typeof name !== 'string'))
     throw new UsageError('option accept: expected a list of strings');
-  const request = { base, planPath: setup.plan ?? null, source: flagsOf(setup), accepted };
-  return alone(options, async (context) =>
-    (await import('./change/cure/judge-edits.ts')).judgeEdits(request, context),
-  );
+  const request = { base, source: flagsOf(setup), accepted };
+  return alone(options, async (context) => {
+    const judge = await import('./change/cure/judge-edits.ts');
+    const planPath = await planPathOf(setup, context.signal);
+    return judge.judgeEdits({ ...request, planPath }, context);
+  });
+}
+
+async function planPathOf(setup: SetupOptions, signal: AbortSignal): Promise<string | null> {
+  const { onlyPlanHere } = await import('./init/plan/only-plan.ts');
+  return setup.plan ?? onlyPlanHere(flagsOf(setup).values, signal);
 }
 
 function alone<Result>(

@@ -1,5 +1,6 @@
 # Copy to .github/workflows/. The same manifests on each server version that you support, or mean to
-# upgrade to. `images` maps every tag of an image name; without `manifests` it is the shipped cluster.
+# upgrade to. `images` maps every tag of an image name. For your own Redis, give `manifests` in place
+# of `topology`.
 name: redis-chaos-versions
 on:
   workflow_dispatch:
@@ -29,6 +30,7 @@ jobs:
       - id: chaos
         uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
         with:
+          topology: cluster
           images: redis=${{ matrix.image }}
       - if: always()
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1

@@ -104,9 +104,6 @@ jobs:
           persist-credentials: false
       - id: chaos
         uses: ./
-        with:
-          confine: true
-          crash: true
       - name: The outputs say so
         env:
           VERDICT: ${{ steps.chaos.outputs.verdict }}

@@ -60,6 +60,7 @@ export const slowUnit: string[] = [
   'checker/structure/untouched',
   'cli/bad-input',
   'cli/check-command',
+  'cli/default-gates',
   'cli/launcher',
   'cli/plan-command',
   'cli/released-folders',

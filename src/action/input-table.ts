@@ -83,7 +83,7 @@ const planInputs: readonly ActionInput[] = planFieldIds.flatMap((id) => {
 export const actionInputs: readonly ActionInput[] = [
   own(
     'plan',
-    'file with the settings of the run, such as the .github/redis-chaos.yaml that init writes; other inputs override it',
+    "file with the settings of the run; other inputs override it. A step that names no set-up takes the repository's only plan, such as the .github/redis-chaos.yaml that init writes",
   ),
   ...planInputs,
   own(
@@ -98,11 +98,13 @@ export const actionInputs: readonly ActionInput[] = [
     'baseline',
     'report folder, or a folder of several, to compare this run with; the step fails if it got worse',
   ),
-  own(
-    'fail-on',
-    'what fails the step: failure (a failed check), error (also an error that lint finds; needs the input lint or base) or warning (also a warning of a run or of lint, or an untested part of a change)',
-    'failure',
-  ),
+  {
+    ...own(
+      'fail-on',
+      'what fails the step: failure (a failed check), error (also an error that lint finds, with base only a new one; needs the input lint or base) or warning (also a warning of a run or of lint, or an untested part of a change)',
+    ),
+    defaultText: 'error with lint, otherwise failure',
+  },
   own(
     'verify-fix',
     'if the run fails and writes fix.patch, run again on a patched copy and report whether the fix works',

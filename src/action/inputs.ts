@@ -2,7 +2,7 @@ import * as core from '@actions/core';
 import { UsageError } from '../model/errors.ts';
 import { parseJobs, parseSelection, type SuiteSelection } from '../model/suite.ts';
 import { type Part, parsePart } from '../model/suite-part.ts';
-import { type FailOn, parseFailOn } from '../model/verdict/warning.ts';
+import { defaultFailOn, type FailOn, parseFailOn } from '../model/verdict/warning.ts';
 import { parseBoolean } from '../plan/boolean.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from '../plan/plan-source.ts';
 import { appliesToSuite } from '../plan/suite-fields.ts';
@@ -81,7 +81,7 @@ export function readInputs(): ActionInputs {
     source: readPlanOptions(options),
     failOn: parseFailOn(
       'input fail-on',
-      given('fail-on') ?? 'failure',
+      given('fail-on') ?? defaultFailOn(lint),
       lint || given('base') !== null,
     ),
     failOnInconclusive: switchInput('fail-on-inconclusive', given('fail-on-inconclusive'), true),

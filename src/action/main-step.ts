@@ -1,5 +1,7 @@
 import { resolve } from 'node:path';
 import * as core from '@actions/core';
+import { namesSetup, onlyPlanHere } from '../init/plan/only-plan.ts';
+import { plansIn } from '../init/plan/plan-file.ts';
 import { describeError, UsageError } from '../model/errors.ts';
 import { allowingPrograms } from '../model/release-file.ts';
 import { escapeControls } from '../model/text/printable.ts';
@@ -16,7 +18,7 @@ import { lintStep } from './lint-step.ts';
 import { avoidEarlierReport, setOutputs } from './outputs.ts';
 import { baseCommit, withBaseFolder } from './pull-request-base.ts';
 import { runStep } from './run-step.ts';
-import { logAnnotation } from './step-log.ts';
+import { logAnnotation, logText } from './step-log.ts';
 import { addToSummary } from './summary.ts';
 import { trendStep } from './trend-step.ts';
 
@@ -51,19 +53,25 @@ export async function mainStep(signal: AbortSignal): Promise<'success' | 'failur
 }
 
 async function chosenStep(signal: AbortSignal): Promise<'success' | 'failure'> {
-  const inputs = readInputs();
-  if (inputs.findBase) {
+  const given = readInputs();
+  if (given.findBase) {
     setOutputs({ 'base-commit': await baseCommit('input find-base', signal) });
     return 'success';
   }
-  if (inputs.trend) return trendStep(inputs.trend, inputs, signal);
+  if (given.trend) return trendStep(given.trend, given, signal);
+  const { base, source } = given;
+  const planPath = given.planPath ?? (await onlyPlanHere(source.values, signal));
+  if (planPath !== given.planPath) logText(`using ${planPath}, the repository's only plan\n`);
+  const inputs = { ...given, planPath };
   if (inputs.lint) return lintStep(inputs, signal);
-  const plan = await planFrom(inputs.planPath, inputs.source, defaultProvider);
-  const { base } = inputs;
+  const plan = await planFrom(planPath, source, defaultProvider);
   if (base === null) return runStep(allowingPrograms(plan), inputs, signal);
-  return withBaseFolder(base, signal, (folder) =>
-    usingReportFolder(plan.reportDir, () => changeStep(folder, plan, inputs, signal)),
-  );
+  return withBaseFolder(base, signal, (folder) => {
+    // The check would compare the shipped manifests with themselves, and pass.
+    const [removed] = planPath === null && !namesSetup(source.values) ? plansIn(folder) : [];
+    if (removed) throw new UsageError(`this change removes ${removed}; give the input plan`);
+    return usingReportFolder(plan.reportDir, () => changeStep(folder, plan, inputs, signal));
+  });
 }
 
 /** Indented, because the text could close a fence. */

@@ -5,7 +5,7 @@ import type { TopologyName } from '../model/plan.ts';
 import { parseJobs, parseSelection, type SuiteSelection } from '../model/suite.ts';
 import { type Part, parsePart } from '../model/suite-part.ts';
 import { didYouMean } from '../model/text/suggestion.ts';
-import { type FailOn, parseFailOn } from '../model/verdict/warning.ts';
+import { defaultFailOn, type FailOn, parseFailOn } from '../model/verdict/warning.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from '../plan/plan-source.ts';
 import type { Address } from '../redis/address.ts';
 import {
@@ -229,7 +229,8 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
   };
   const base = flags.has('base') && { baseRef: onceOf(flags, 'base', '') };
   const isLinted = command === 'lint' || base !== false;
-  const failOn = parseFailOn('--fail-on', onceOf(flags, 'fail-on', 'failure'), isLinted);
+  const level = onceOf(flags, 'fail-on', defaultFailOn(command === 'lint'));
+  const failOn = parseFailOn('--fail-on', level, isLinted);
   switch (command) {
     case 'run':
     case 'plan':

@@ -250,6 +250,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
         ...failOn,
         description:
           'lowest severity of a finding that makes lint exit with 1 (failure: no finding does)',
+        defaultText: 'error',
         choices: lintFailOnLevels,
       },
       {

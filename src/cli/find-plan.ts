@@ -1,15 +1,12 @@
 /** Finds the plan of a command, and the folder from which that plan's paths start. */
 
 import { existsSync, globSync } from 'node:fs';
-import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { plansIn, unusedPlansNote } from '../init/plan/plan-file.ts';
-import { isMap } from '../model/json-value.ts';
-import { isReleaseFile } from '../model/release-file.ts';
+import { isAbsolute, relative, resolve } from 'node:path';
+import { onlyPlan, rootAround, valuesAt } from '../init/plan/only-plan.ts';
+import { shellWord } from '../model/text/shell-word.ts';
 import type { PlanValues } from '../plan/plan-values.ts';
 import { pathKind } from '../platform/files.ts';
 import { print } from '../platform/outlet.ts';
-import { isHelmfile, needsProgram } from '../source/gitops/helmfile.ts';
-import { checkoutsAround, Repository } from '../source/gitops/repository.ts';
 import { readPlan } from '../source/plan-from.ts';
 import { type Invocation, parseArguments } from './arguments.ts';
 
@@ -26,55 +23,24 @@ export async function findPlan(
 ): Promise<Invocation> {
   const [here, root] = [process.cwd(), rootAround(process.cwd())];
   const flags = given.flags.values;
-  const say = (text: string | null) => text && print(`${text}\n`, 'stderr');
   let { planPath } = given;
   if (planPath === null) {
-    planPath = await onlyPlan(root, flags, signal);
-    if (planPath === null) {
-      if (given.command !== 'fix') say(unusedPlansNote(root, given.command, flags));
-      return given;
-    }
+    if (process.env.REDIS_K8S_CHAOS_NPM_START) return given;
+    const ways = {
+      plan: (path: string) => `redis-k8s-chaos ${given.command} ${shellWord(path)}`,
+      sample: '--topology cluster',
+    };
+    planPath = await onlyPlan(root, flags, ways, signal);
+    if (planPath === null) return given;
   } else if (root === here || !(await needsRoot(planPath, root, flags, signal))) return given;
   else if (existsSync(planPath)) planPath = relative(root, planPath);
   const which = given.planPath === null ? ", the repository's only plan" : '';
-  say(`using ${planPath}${which}${root === here ? '' : `; paths start at ${root}`}`);
+  const start = root === here ? '' : `; paths start at ${root}`;
+  print(`using ${planPath}${which}${start}\n`, 'stderr');
   if (root === here) return { ...given, planPath };
   const moved = parseArguments(argv, (flag, text) => fromRoot(root, flag, text)) as WithPlan;
   process.chdir(root);
   return { ...moved, planPath };
-}
-
-/** The nearest folder of the checkout that has plans, or else the checkout's root. */
-function rootAround(folder: string): string {
-  const [checkout = folder] = checkoutsAround(folder);
-  return folder === checkout || plansIn(folder).length > 0 ? folder : rootAround(dirname(folder));
-}
-
-async function onlyPlan(root: string, flags: PlanValues, signal: AbortSignal) {
-  const { env, stdin } = process;
-  // `lint | less` must lint what `lint` does.
-  const isTerminal = stdin.isTTY && (process.stdout.isTTY || process.stderr.isTTY);
-  if (!isTerminal || env.GITHUB_ACTIONS === 'true' || env.REDIS_K8S_CHAOS_NPM_START) return null;
-  const { manifests, chart, topology, existing, assertOnly, provider } = flags;
-  if (manifests || chart || topology || existing || assertOnly || provider === 'kubeconfig')
-    return null;
-  const [plan, other] = plansIn(root);
-  if (plan === undefined || other !== undefined) return null;
-  const { values } = await readPlan(relative('.', join(root, plan)), signal);
-  // Naming a plan is the user's consent to its programs, its cluster and the variables that it reads.
-  const needsConsent =
-    values.provider === 'kubeconfig' ||
-    valuesAt(values, /^(command|variable)$/).length > 0 ||
-    valuesAt(values, /^(chart|toChart)$/).some((one) => startsHelmfile(resolve(root, one)));
-  return needsConsent ? null : plan;
-}
-
-function startsHelmfile(path: string): boolean {
-  if (!isReleaseFile(path) || !existsSync(path)) return false;
-  const repository = Repository.around(path);
-  const file = repository.inside('.', path);
-  if (file === null) return true;
-  return isHelmfile(file, repository.text(file) ?? '') && needsProgram(repository, file) !== null;
 }
 
 /** Whether the plan, or a path that it names, is found only from the root. */
@@ -90,14 +56,6 @@ async function needsRoot(plan: string, root: string, flags: PlanValues, signal: 
 
 function isFound(folder: string, path: string): boolean {
   return existsSync(resolve(folder, path)) || globSync(path, { cwd: folder }).length > 0;
-}
-
-/** The texts under the matching keys, at any depth. */
-function valuesAt(value: unknown, key: RegExp): string[] {
-  if (!isMap(value) && !Array.isArray(value)) return [];
-  return Object.entries(value).flatMap(([name, inner]) =>
-    key.test(name) && inner ? [inner].flat().map(String) : valuesAt(inner, key),
-  );
 }
 
 /** Where a flag's text has paths. */

@@ -26,7 +26,6 @@ interface LintInvocation {
   readonly verbose: boolean;
 }
 
-/** `lint`: findings fail the command only with `--fail-on error` or `--fail-on warning`. */
 export async function lintCommand(
   {
     planPath,

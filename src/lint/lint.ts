@@ -35,6 +35,7 @@ import type { LintInput } from './confirm-command.ts';
 import { confirmWriter } from './confirm-fit.ts';
 import { comparisonContext, ignoredRules, type LintContext } from './findings.ts';
 import { targetValues, withNextRelease } from './next-release.ts';
+import { findingsOfBase, withOldErrors } from './old-errors.ts';
 import type { LintFinding, LintResult } from './result.ts';
 import { misplacedValueRule, misplacedValues } from './rules/misplaced-values.ts';
 import { lintWithFixes } from './with-fixes.ts';
@@ -145,9 +146,13 @@ export async function lintSource(
   );
   const ofValues = read.chart && server ? await misplacedValues(read.chart, server) : [];
   const isIgnored = server && ignoredRules(server).includes(misplacedValueRule.id);
+  const ofBase = () => (base ? findingsOfBase(base.read, base.plan.setup.selector) : []);
   const result = {
     ...linted,
-    findings: [...linted.findings.map(withCommand), ...(isIgnored ? [] : ofValues)],
+    findings: [
+      ...withOldErrors(linted.findings, ofBase).map(withCommand),
+      ...(isIgnored ? [] : ofValues),
+    ],
     suppressed: [...linted.suppressed.map(withCommand), ...(isIgnored ? ofValues : [])],
   };
   // After a plan's steps an operator may create the servers. A comparison needs none.

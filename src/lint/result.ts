@@ -15,6 +15,8 @@ export interface LintFinding {
   readonly confirm: string;
   /** For a client, a directive or an advisory rule, in a comparison: whether the first release lacks it. */
   readonly isNew?: boolean;
+  /** With a base: an error of a server that the base has too. */
+  readonly isOldError?: true;
 }
 
 export interface LintedServer {

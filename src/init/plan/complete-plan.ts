@@ -24,7 +24,8 @@ import { withSurgePod } from '../../source/scheduling/rollout.ts';
 import { nodesNeeded } from '../../source/scheduling/unschedulable.ts';
 import { selectionRemarks } from '../../source/select/plan-selection.ts';
 import { bringsOperator } from '../../source/select/select-redis.ts';
-import { hasDataVolume } from '../../source/server/persistence.ts';
+import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
+import { type Server, settingValue } from '../../source/server/server.ts';
 import { manifestsOf, objectsOf, type Source, type Where } from '../../source/source.ts';
 import { whereOf } from '../../source/target/where.ts';
 import { type NightlyInputs, nightlyInputs } from '../nightly-inputs.ts';
@@ -110,10 +111,8 @@ export async function completePlan(
   signal: AbortSignal,
 ): Promise<CompletedPlan> {
   let draft: Draft = {
-    values: { ...source, confine: true, onlyRedis: true, crash: true, blockRegressions: true },
+    values: { ...source, onlyRedis: true, blockRegressions: true },
     comments: {
-      confine: 'No pod of a test can reach an address outside the test cluster.',
-      crash: 'After the deletions, kills the master once, as the out-of-memory killer does.',
       blockRegressions:
         'A pull request that makes the failover worse is blocked, unless it has a waiver.',
       onlyRedis: 'Deploys Redis and what it depends on; setup.include brings other objects back.',
@@ -187,6 +186,7 @@ export async function completePlan(
       draft = (await staysCache()) ? withLoss(draft, reason) : withNotes(draft, [doubt]);
     }
     draft = await withLoneServer(draft, objects, redis, ask);
+    draft = withSnapshotAllowance(draft, singleServer(objects, redis));
     // What is rendered of a GitOps release depends on the included objects.
     const known = {
       ...files,
@@ -364,6 +364,19 @@ async function withLoneServer(
     { loss: 'You said that the data is not disposable, so losing it is a failure.' },
     'loss: window, because you said that its data is not disposable',
   );
+}
+
+/** Named faults and a suite's rows get this allowance only from a written `crash: true`. */
+function withSnapshotAllowance(draft: Draft, lone: Server | null): Draft {
+  if (lone === null || draft.values.loss === 'any' || !mayPersist(lone)) return draft;
+  if (settingValue(lone, 'appendonly', 'no')?.toLowerCase() === 'yes') return draft;
+  const crash =
+    "Lets this lone server lose the writes since its last snapshot in a named fault or a suite's row, as in the default crash. Remove this if it must keep them.";
+  return {
+    ...draft,
+    values: { crash: true, ...draft.values },
+    comments: { ...draft.comments, crash },
+  };
 }
 
 function onKind(draft: Draft): Draft {

@@ -1,6 +1,5 @@
 import { globSync } from 'node:fs';
 import { Document, isMap, isScalar } from 'yaml';
-import { shellWord } from '../../model/text/shell-word.ts';
 import { apiVersion, planField, planFieldIds } from '../../plan/fields.ts';
 import type { PlanFieldId, PlanValues } from '../../plan/plan-values.ts';
 import { clientLines, type LeftOutClient } from './clients.ts';
@@ -22,17 +21,6 @@ export const snapshotPath = `${plansFolder}/snapshot/manifests.yaml`;
 /** The plans that `root` has where `init` writes them. */
 export function plansIn(root: string): string[] {
   return globSync(`${plansFolder}{,/*}.{yaml,yml}`, { cwd: root }).sort();
-}
-
-/** For a command that names no set-up: the plans that `init` wrote in `root`; null without any. */
-export function unusedPlansNote(root: string, command: string, flags: PlanValues): string | null {
-  const { manifests, chart, topology, existing, assertOnly, provider } = flags;
-  const isDeployed = existing || (assertOnly && provider === 'kubeconfig');
-  if (manifests || chart || topology || isDeployed) return null;
-  const [first, ...others] = plansIn(root);
-  if (first === undefined) return null;
-  const more = others.length > 0 ? ` (${others.length} more in ${plansFolder})` : '';
-  return `note: without a plan, this uses the tool's own manifests; for yours: redis-k8s-chaos ${command} ${shellWord(first)}${more}`;
 }
 
 /** The line above a setting. */

@@ -50,6 +50,11 @@ export const lintFailOnLevels = ['failure', 'error', 'warning'] as const;
 
 export type FailOn = (typeof lintFailOnLevels)[number];
 
+/** Lint alone has only its errors to fail by. Where a run follows, the run decides. */
+export function defaultFailOn(isLintAlone: boolean): FailOn {
+  return isLintAlone ? 'error' : 'failure';
+}
+
 /** @throws UsageError naming `label`, the flag or input that had the value */
 export function parseFailOn(label: string, text: string, isLinted = false): FailOn {
   const levels: readonly FailOn[] = isLinted ? lintFailOnLevels : failOnLevels;

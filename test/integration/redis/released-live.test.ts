@@ -7,8 +7,8 @@ import type { LiveResult } from '../../../src/lint/result.ts';
 import { releasedFiles, shapeOf } from '../../unit/cli/released-fixture.ts';
 import { serveLiveNamespace } from '../support/live-namespace.ts';
 
-test('lint --live --json has each name, type and finding that 2f699c03 printed for the same servers', async () => {
-  const released: LiveResult = JSON.parse(releasedFiles('2f699c03-live')['live.json'] ?? '');
+test('lint --live --json has each name, type and finding that 1.8.0 printed for the same servers', async () => {
+  const released: LiveResult = JSON.parse(releasedFiles('4fc3ec93-json')['live.json'] ?? '');
   await using cleanup = new AsyncDisposableStack();
   const kubeconfig = await serveLiveNamespace(cleanup);
   const invocation = parseArguments(['lint', '--live', '--json', '--kubeconfig', kubeconfig]);
@@ -22,8 +22,8 @@ test('lint --live --json has each name, type and finding that 2f699c03 printed f
   expect(findings(printed)).toEqual(expect.arrayContaining(findings(released)));
 });
 
-test('the metrics have each type, series and value that --serve of f47e1052 had for the same servers', async () => {
-  const released = releasedFiles('f47e1052-metrics')['metrics.txt'] ?? '';
+test('the metrics have each type, series and value that --serve of 1.8.0 had for the same servers', async () => {
+  const released = releasedFiles('4fc3ec93-json')['metrics.txt'] ?? '';
   await using cleanup = new AsyncDisposableStack();
   const metrics = new LiveMetrics(null);
   const readAtS = Number(/timestamp_seconds\{.*\} (.+)/.exec(released)?.[1]);

@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import {
   existsSync,
@@ -24,7 +24,7 @@ import { type FakeRunner, openRunner } from './runner.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const stepsOf = (file: string) => parse(readFileSync(join(root, file), 'utf8')).jobs.trend.steps;
-const released = stepsOf('test/fixtures/released-workflows/c087de49/redis-chaos-nightly.yml');
+const [, released] = stepsOf('test/fixtures/released-init/4fc3ec93/redis-chaos-nightly.yml');
 const [, current] = stepsOf('workflows/nightly.yml');
 const { signal } = new AbortController();
 
@@ -70,9 +70,9 @@ function runSuite(day: number, verdict: Verdict = 'pass'): void {
 }
 
 /** The Action's step of nightly.yml, and the upload that follows it. */
-async function trendJob() {
+async function trendJob(step = current) {
   writeFileSync('GITHUB_OUTPUT', '');
-  runner.with({ ...current.with, 'history-token': token });
+  runner.with({ ...step.with, 'history-token': token });
   const outcome = await mainStep(signal);
   const { 'history-dir': dir, 'history-days': days } = runner.values('GITHUB_OUTPUT');
   if (dir) api.upload(zipOf(dir), Number(days));
@@ -80,21 +80,11 @@ async function trendJob() {
 }
 
 const newestFiles = () => Object.keys(unzipSync(api.alive()[0]?.zip ?? zipSync({}))).sort();
-const hasJq = spawnSync('jq', ['--version'], { stdio: 'ignore' }).status === 0;
-if (!hasJq) console.log('skipped: jq is not on PATH');
 
-test.skipIf(!hasJq)("three nights continue the history of release 1.4.0's workflow", async () => {
+test("three nights continue the history of release 1.8.0's workflow", async () => {
   runSuite(1);
-  const [script, action] = ['history', 'trend'].map((id) =>
-    released.find((step: { id?: string }) => step.id === id),
-  );
-  execFileSync('bash', ['-ec', script.run], { stdio: 'ignore' });
-  api.upload(zipOf('history'), 90);
-  runner.with(action.with);
-  expect(await mainStep(signal)).toBe('success');
-  expect(runner.values('GITHUB_OUTPUT')).not.toHaveProperty('history-dir');
+  expect(await trendJob(released)).toMatchObject({ outcome: 'success', nights: ['2026-01-01'] });
   const ofFirstNight = newestFiles();
-  rmSync('history', { recursive: true });
 
   runSuite(2);
   const foreign = zipSync({ '2025-12-31/x/suite.json': strToU8('{}') });

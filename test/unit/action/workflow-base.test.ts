@@ -111,19 +111,34 @@ test('HEAD^1 is refused only once the head has a submodule checked out', async (
   await expect(open()).rejects.toThrow('would lack the submodule shared');
 });
 
-test("release 1.4.0's workflow still compares with the folder that it makes", async () => {
-  const file = 'test/fixtures/released-workflows/c087de49/redis-chaos.yml';
-  const [, { run, env }, , chaos] = parse(readFileSync(join(root, file), 'utf8')).jobs[
+test('the plan and the workflow of release 1.8.0 pass no change, and block a harmful one', async () => {
+  const released = join(root, 'test/fixtures/released-init/4fc3ec93');
+  const { steps } = parse(readFileSync(join(released, 'redis-chaos.yml'), 'utf8')).jobs[
     'redis-chaos'
-  ].steps;
-  checkOut('merged', null);
-  sh(run, '.', { ...env, HEAD_SHA: commitOf('feature') });
-  runner.with(chaos.with);
+  ];
+  sh(
+    `git switch -q main; cp '${released}/redis-chaos.yaml' ${plan}; git commit -qam plan
+git switch -qC merged; git merge -q --no-ff -m merged feature`,
+    'origin',
+  );
+  checkOut('merged', 'feature');
+  runner.with({ ...steps.find(({ id = '' }) => id === 'chaos').with, base: 'HEAD^1' });
   expect(await mainStep(signal)).toBe('success');
   expect(runner.values('GITHUB_OUTPUT').changed).toBe('false');
-  cpSync(shop, chaos.with.base, { recursive: true });
+  cpSync(shop, '.', { recursive: true });
   expect(await mainStep(signal)).toBe('failure');
   expect(runner.summary()).toContain('claims-left-behind');
+});
+
+test('a step without a set-up checks the only plan, and refuses its removal', async () => {
+  checkOut('merged', 'feature');
+  runner.with({ base: 'HEAD^1' });
+  cpSync(shop, '.', { recursive: true });
+  expect(await mainStep(signal)).toBe('failure');
+  expect(runner.summary()).toContain('claims-left-behind');
+  sh(`rm ${plan}`);
+  expect(await mainStep(signal)).toBe('failure');
+  expect(runner.summary()).toContain(`this change removes ${plan}`);
 });
 
 test('a partial clone is completed, or else explained', async () => {

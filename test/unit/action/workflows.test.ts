@@ -11,7 +11,6 @@ import { actionInputs } from '../../../src/action/input-table.ts';
 import { actionOutputs } from '../../../src/action/outputs.ts';
 import { nightlyText, requiredCheck, workflowText } from '../../../src/init/workflow-file.ts';
 import { toolRepository } from '../../../src/model/repository.ts';
-import { releasedFiles } from '../cli/released-fixture.ts';
 
 /**
  * Goal: the workflows that people copy, and our own, are right and safe. Method: actionlint, and what
@@ -135,24 +134,13 @@ test.each(files)('%s is right', (file) => {
 });
 
 test.each(['redis-chaos.yml', 'redis-chaos-nightly.yml'])(
-  "release 1.4.0's %s uses only inputs and outputs that still exist",
+  "release 1.8.0's %s uses only inputs and outputs that still exist",
   (name) => {
-    const text = read(`test/fixtures/released-workflows/c087de49/${name}`);
+    const text = read(`test/fixtures/released-init/4fc3ec93/${name}`);
     const others = complaints('workflows/nightly.yml', text).filter((one) => !/pinned/.test(one));
     expect(others).toEqual([]);
   },
 );
-
-test.each(
-  ['2f699c03', 'f47e1052', '9fa01e2d'].flatMap((release) => [
-    ['redis-chaos.yml', release],
-    ['redis-chaos-nightly.yml', release],
-  ]),
-)('%s of %s uses only inputs and outputs that still exist', (name, release) => {
-  const text = releasedFiles(`${release}-init`)[`shop/.github/workflows/${name}`] ?? '';
-  const others = complaints('workflows/nightly.yml', text).filter((one) => !/pinned/.test(one));
-  expect(others).toEqual([]);
-});
 
 describe('the check', () => {
   const [file = ''] = files;

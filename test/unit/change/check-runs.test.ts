@@ -427,12 +427,9 @@ test("a pod's checksum is named where nothing else explains the run", async () =
   expect((await check({})).said[0]).toContain('annotations.checksum/conf');
 });
 
-describe('keeps every field of the JSON of 1.3.0, with its type', () => {
+describe('keeps every field of the JSON of 1.8.0, with its type', () => {
   // The runs' reports have a schema and fixtures of their own.
-  const released = (file) =>
-    JSON.parse(releasedFiles('5193963e-base')[file], (key, value) =>
-      key === 'report' ? {} : value,
-    );
+  const released = (file) => JSON.parse(releasedFiles('4fc3ec93-json')[file]);
 
   test('for a change that passes its runs', async () => {
     expect(await check({})).toEqual(shapeOf(released('run-base.json')));

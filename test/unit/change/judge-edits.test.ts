@@ -233,14 +233,8 @@ describe('the answer', () => {
     );
   });
 
-  test('keeps every field of the cure.json of 1.4.0, with its type', async () => {
-    const released = JSON.parse(releasedFiles('c087de49-cure')['cure.json']);
-    // The sample's edit replaces a chart's volume. This edit changes a text, and has no note.
-    released.notes = [];
-    for (const difference of released.differences) {
-      Object.assign(difference, { before: '', after: '' });
-      delete difference.place.value;
-    }
+  test('keeps every field of the cure.json of 1.8.0, with its type', async () => {
+    const released = JSON.parse(releasedFiles('4fc3ec93-json')['cure.json']);
     await judge([red, green, green]);
     const written = JSON.parse(readFileSync('report/cure.json', 'utf8'));
     expect(written).toEqual(shapeOf(released));

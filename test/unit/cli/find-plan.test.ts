@@ -4,9 +4,9 @@ import { dirname, join, relative } from 'node:path';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { findPlan } from '../../../src/cli/find-plan.ts';
+import { UsageError } from '../../../src/model/errors.ts';
 
 const plan = '.github/redis-chaos.yaml';
-const streams = [process.stdin, process.stdout, process.stderr];
 let root: string;
 let said: string;
 
@@ -18,7 +18,7 @@ function write(files: Record<string, string>): void {
 }
 
 beforeEach(() => {
-  const [cwd, wereTerminals] = [process.cwd(), streams.map(({ isTTY }) => isTTY)];
+  const cwd = process.cwd();
   root = realpathSync(mkdtempSync(join(tmpdir(), 'rkc-find-plan-')));
   write({
     '.git/HEAD': '',
@@ -26,8 +26,7 @@ beforeEach(() => {
     'deploy/redis.yaml': '',
     'app/own.yaml': '',
   });
-  for (const stream of streams) stream.isTTY = true;
-  vi.stubEnv('GITHUB_ACTIONS', '');
+  vi.stubEnv('GITHUB_ACTIONS', 'true');
   said = '';
   vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
     said += text;
@@ -36,7 +35,6 @@ beforeEach(() => {
   return () => {
     vi.restoreAllMocks();
     vi.unstubAllEnvs();
-    for (const [at, stream] of streams.entries()) stream.isTTY = wereTerminals[at] ?? false;
     process.chdir(cwd);
     rmSync(root, { recursive: true });
   };
@@ -52,23 +50,28 @@ async function found(line: string, folder = '.') {
 }
 
 describe('without a plan', () => {
-  test.each(['run', 'lint', 'plan', 'suite', 'fix', 'run --base main', 'run --provider kind'])(
-    '%s takes the only plan, also from a subfolder, and says so',
-    async (line) => {
-      expect(await found(line)).toMatchObject({ planPath: plan, folder: '' });
-      expect(said).toBe(`using ${plan}, the repository's only plan\n`);
-      expect(await found(line, 'app')).toMatchObject({ planPath: plan, folder: '' });
-      expect(said).toContain(`only plan; paths start at ${root}\n`);
-    },
-  );
+  test.each([
+    'run',
+    'lint',
+    'plan',
+    'suite',
+    'fix',
+    'run --base main',
+    'run --provider kind',
+    'run --assert-only',
+  ])('%s takes the only plan, also from a subfolder, and says so', async (line) => {
+    expect(await found(line)).toMatchObject({ planPath: plan, folder: '' });
+    expect(said).toBe(`using ${plan}, the repository's only plan\n`);
+    expect(await found(line, 'app')).toMatchObject({ planPath: plan, folder: '' });
+    expect(said).toContain(`only plan; paths start at ${root}\n`);
+  });
 
   test.each([
     '--manifests own.yaml',
     '--chart own',
-    '--topology sentinel',
+    '--topology cluster',
     '--existing',
-    '--assert-only',
-    '--provider kubeconfig',
+    '--assert-only --provider kubeconfig',
   ])('%s is a source', async (flags) => {
     expect(await found(`run ${flags}`, 'app')).toMatchObject({ planPath: null, folder: 'app' });
   });
@@ -85,8 +88,21 @@ describe('without a plan', () => {
     "setup: {manifests: deploy, auth: 'env:HOME'}",
   ])('a plan with %s must be named', async (text) => {
     write({ [plan]: text, 'helmfile.yaml': 'releases:\n  - {name: "{{ .x }}", chart: ./redis}\n' });
-    expect(await found('run', 'app')).toMatchObject({ planPath: null, folder: 'app' });
-    expect(said).toContain(`own manifests; for yours: redis-k8s-chaos run ${plan}`);
+    await expect(found('run', 'app')).rejects.toThrow(`allow that: redis-k8s-chaos run ${plan}.`);
+    expect(await found(`run ${plan}`)).toMatchObject({ planPath: plan });
+  });
+
+  test("the user's cluster gets neither an unnamed plan nor, beside it, the sample", async () => {
+    await expect(found('run --provider kubeconfig')).rejects.toThrow('your own cluster');
+    rmSync(join(root, plan));
+    expect(await found('run --provider kubeconfig')).toMatchObject({ planPath: null });
+  });
+
+  test('several plans are bad input, with both ways out', async () => {
+    write({ '.github/redis-chaos/other.yml': 'seed: 1' });
+    const error = await found('lint').catch((thrown: unknown) => thrown);
+    expect(error).toBeInstanceOf(UsageError);
+    expect(String(error)).toMatch(/other\.yml.*redis-k8s-chaos lint \.github.*--topology cluster/);
   });
 
   test('a plain Helmfile and a URL as a probe need no consent', async () => {
@@ -98,19 +114,12 @@ describe('without a plan', () => {
   });
 
   test.each([
-    ['with several plans', () => write({ '.github/redis-chaos/other.yml': 'seed: 1' })],
-    ['without a terminal', () => Object.assign(process.stdin, { isTTY: false })],
-    ['in a workflow', () => vi.stubEnv('GITHUB_ACTIONS', 'true')],
+    ['if there is none', () => rmSync(join(root, plan))],
     ['in npm start', () => vi.stubEnv('REDIS_K8S_CHAOS_NPM_START', 'true')],
     ['in a repository within the repository', () => write({ 'app/.git': '' })],
   ])('none is taken %s', async (_, arrange) => {
     arrange();
     expect(await found('run', 'app')).toMatchObject({ planPath: null, folder: 'app' });
-  });
-
-  test('a pager changes nothing', async () => {
-    process.stdout.isTTY = false;
-    expect(await found('lint')).toMatchObject({ planPath: plan });
   });
 
   test('an invalid plan is an error, and no reason to test the shipped manifests', async () => {
@@ -120,13 +129,9 @@ describe('without a plan', () => {
 });
 
 describe('from a subfolder', () => {
-  test.each([plan, `../${plan}`])(
-    '%s works from the root, also without a terminal',
-    async (path) => {
-      process.stdin.isTTY = false;
-      expect(await found(`lint ${path}`, 'app')).toMatchObject({ planPath: plan, folder: '' });
-    },
-  );
+  test.each([plan, `../${plan}`])('%s works from the root', async (path) => {
+    expect(await found(`lint ${path}`, 'app')).toMatchObject({ planPath: plan, folder: '' });
+  });
 
   test('a plan whose paths exist there keeps them', async () => {
     write({ 'app/deploy/redis.yaml': '' });

@@ -21,7 +21,7 @@ import { runProposals } from '../../../src/patch/run-proposals.ts';
 import { plainText } from '../../../src/report/text/terminal-lines.ts';
 import { factsOfServers } from '../../../src/source/server-facts.ts';
 import { printedSteps, singleServer } from '../../support/migration-setups.ts';
-import { shapeOf } from '../cli/released-fixture.ts';
+import { releasedFiles, shapeOf } from '../cli/released-fixture.ts';
 import { failedFor, patchedRepository } from '../patch/repository.ts';
 
 function repository(text) {
@@ -79,8 +79,9 @@ describe('the cure', () => {
     expect(await applied()).toMatchObject({ 'a.yaml': patched, 'b.yaml': patched });
   });
 
-  test('keeps every field of the fix.json of 1.2.0, with its type', async () => {
-    expect(await fixed(text)).toEqual(shapeOf(JSON.parse(fixture('107f281d.json'))));
+  test('keeps every field of the fix.json of 1.8.0, with its type', async () => {
+    const released = JSON.parse(releasedFiles('4fc3ec93-json')['fix.json']);
+    expect(await fixed(text)).toEqual(shapeOf(released));
   });
 });
 

@@ -1,8 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { unusedPlansNote } from '../../../src/init/plan/plan-file.ts';
-import { folderWith, object, search, service, workload } from '../cli/searched-repository.ts';
+import { object, search, service, workload } from '../cli/searched-repository.ts';
 import { repository } from './init-repository.ts';
 
 const store = service('store') + workload('store');
@@ -80,17 +79,3 @@ test('names a submodule that is not checked out', async () => {
     'shared: this submodule is not checked out',
   );
 });
-
-test.each(['.github/redis-chaos.yaml', '.github/redis-chaos/a.yaml'])(
-  'a bare command names %s',
-  (path) => {
-    const root = folderWith({ [path]: '' });
-    expect(unusedPlansNote(root, 'run', {})).toContain(`redis-k8s-chaos run ${path}`);
-    expect(unusedPlansNote(root, 'run', { assertOnly: true })).toContain(
-      "the tool's own manifests",
-    );
-    expect(unusedPlansNote(root, 'run', { assertOnly: true, provider: 'kubeconfig' })).toBeNull();
-    expect(unusedPlansNote(root, 'run', { topology: 'sentinel' })).toBeNull();
-    expect(unusedPlansNote(folderWith({}), 'run', {})).toBeNull();
-  },
-);
