@@ -8,7 +8,7 @@ branding:
 inputs:
   # Common inputs
   plan:
-    description: 'file with the settings of the run, such as the .github/redis-chaos.yaml that init writes; other inputs override it'
+    description: 'file with the settings of the run; other inputs override it. A step that names no set-up takes the repository''s only plan, such as the .github/redis-chaos.yaml that init writes'
     required: false
   manifests:
     description: 'the manifests to test: a file, a folder, a glob or a kustomization; one per line (default: the shipped ones)'
@@ -48,9 +48,8 @@ inputs:
     description: 'which acknowledged writes may be lost (window: those that Redis may lose by design in the fault; strict: none; any: all, as in a cache): window, strict, any (default: window)'
     required: false
   fail-on:
-    description: 'what fails the step: failure (a failed check), error (also an error that lint finds; needs the input lint or base) or warning (also a warning of a run or of lint, or an untested part of a change)'
+    description: 'what fails the step: failure (a failed check), error (also an error that lint finds, with base only a new one; needs the input lint or base) or warning (also a warning of a run or of lint, or an untested part of a change) (default: error with lint, otherwise failure)'
     required: false
-    default: 'failure'
   # The Redis to test
   topology:
     description: 'the Redis topology to test: cluster, cluster-auth, cluster-dns, cluster-handover, cluster-hardened, cluster-tls, standalone, sentinel, sentinel-claims, sentinel-handover, sentinel-hardened, sentinel-proxy (default: cluster; with manifests, read from the servers)'

@@ -118,6 +118,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
         fix: { ...fix, place },
         confirm: `${runCommand} ${confirm}`,
         ...(context.hasBase && isOld && { isNew: false }),
+        ...(context.hasBase && old && problem.isOld === false && { isNew: true }),
       };
       if (proposal?.correction.goals?.length)
         onFinding?.(finding, { fix: finding.fix, proposals, hasOwnSnippet: 'snippet' in problem });

@@ -24,7 +24,7 @@ export function withOldErrors(
   ofBase: () => readonly LintFinding[],
 ): readonly LintFinding[] {
   const isOwnError = (one: LintFinding) =>
-    one.severity === 'error' && !isOfRelease(one) && !isComparison(one);
+    one.severity === 'error' && !one.isNew && !isOfRelease(one) && !isComparison(one);
   const unpaired = new Set(findings.filter(isOwnError));
   const old = new Set(unpaired.size > 0 ? ofBase().filter(isOwnError) : []);
   const ruleOf = ({ id }: LintFinding) => id;

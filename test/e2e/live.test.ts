@@ -93,7 +93,7 @@ function addAccount(name: string, rules?: typeof role.rules): void {
 async function lint(account: string, ...flags: readonly string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await runTool(
     { ...workspace, env: { ...workspace.env, ACL_PASSWORD: passwords.acl } },
-    ['lint', '--live', '--kubeconfig', join(workspace.dir, account), ...flags],
+    ['lint', '--live', '--fail-on=failure', '--kubeconfig', join(workspace.dir, account), ...flags],
   );
   expect(exitCode, stderr + stdout).toBe(0);
   expectNoPassword(stderr + stdout);

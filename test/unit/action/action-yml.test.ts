@@ -57,7 +57,6 @@ test('no setting of the plan has a declared default, which would win over the pl
   const declared = Object.entries(inputs).filter(([, input]) => input.default !== undefined);
   expect(declared.map(([name]) => name)).toEqual([
     'suite',
-    'fail-on',
     'verify-fix',
     'lint',
     'fail-on-inconclusive',

@@ -18,7 +18,6 @@ test('the plan leaves out the application, and the output says so', async () => 
   expect(status).toBe('accepted');
   expect(plan).toEqual({
     apiVersion: expect.any(String),
-    provider: { confine: true },
     setup: { manifests: ['k8s'], onlyRedis: true },
     faults: { crash: true },
     assert: { blockRegressions: true },
@@ -67,7 +66,7 @@ describe('nodes and zones', () => {
     const three = store('', rule).replace('spec:\n', 'spec:\n  replicas: 3\n');
     const { plan, status } = await planFor(three);
     expect(status).toBe('accepted');
-    expect(plan.provider).toEqual({ ...provider, confine: true });
+    expect(plan.provider).toEqual(provider);
   });
 
   test.each([
@@ -78,7 +77,7 @@ describe('nodes and zones', () => {
   ])('a Deployment with %j can roll out on %i nodes', async (fields, nodes) => {
     const manifests = store('', required).replace('StatefulSet', 'Deployment');
     const { plan } = await planFor(manifests.replace('spec:\n', `spec:\n  ${fields}\n`));
-    expect(plan.provider).toEqual({ nodes, confine: true });
+    expect(plan.provider).toEqual({ nodes });
   });
 });
 

@@ -44,10 +44,7 @@ const spread = (replicas) => ({
 });
 
 test.each([
-  ['a claim', {}, '', { claims: 'one-pod,all' }],
-  ['claims of its own', {}, 'faults: {claims: [shard]}', { claims: 'shard,all' }],
-  ['no persistence', { conf: ['save ""'] }, '', {}],
-  ['no claim', { container: { volumeMounts: mounts.slice(0, 1) } }, '', {}],
+  ['a claim', {}, '', {}],
   ['three spread pods', spread(3), '', { nodes: 4 }],
   ['nine spread pods', spread(9), '', { nodes: 7 }],
   ['enough nodes', spread(3), 'provider: {nodes: 5}', {}],

@@ -53,7 +53,7 @@ function standIn(program: string, head = ''): void {
 }
 
 test('the text has the place, the rule, the fix and the run that confirms it', async () => {
-  expect(await lint('--manifests', file)).toBe(0);
+  expect(await lint('--manifests', file)).toBe(1);
   expect(runner.log().split('\n')).toEqual([
     '1 error and 0 warnings in 1 Redis workload',
     '',
@@ -251,7 +251,7 @@ describe('the Action', () => {
   test('lints alone: annotations, summary and SARIF, and no run', async () => {
     const sarif = join(runner.dir, 'lint.sarif');
     runner.with({ lint: 'true', manifests: file, sarif });
-    expect(await mainStep(signal)).toBe('success');
+    expect(await mainStep(signal)).toBe('failure');
     expect(runner.log()).toContain(
       `::error title=persistence-off,file=my redis.yaml,line=${line}::`,
     );
@@ -259,7 +259,7 @@ describe('the Action', () => {
       /- \[`persistence-off`\]\(\S+\/lint\.md#persistence-off\) \(\*\*error\*\*\): writes are not saved/,
     );
     expect(readFileSync(sarif, 'utf8')).toContain('"uri": "my%20redis.yaml"');
-    expect(runner.values('GITHUB_OUTPUT').verdict).toBe('pass');
+    expect(runner.values('GITHUB_OUTPUT').verdict).toBe('fail');
     expect(runner.values('GITHUB_STATE')).toEqual({});
   });
 

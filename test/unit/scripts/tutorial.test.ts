@@ -36,7 +36,7 @@ test("the tutorial's plan deploys only Redis, and its patch removes the mistake 
   const outputOf = async (command: string) => {
     const page = command === 'lint' ? 'fix-a-failure' : 'test-your-redis';
     const result = await runTool(shop, tutorialArguments(page, `redis-k8s-chaos ${command}`));
-    expect(result.exitCode, result.stderr).toBe(0);
+    expect(result.exitCode, result.stderr).toBe(command === 'lint' ? 1 : 0);
     return result.stdout + result.stderr;
   };
 
