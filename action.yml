@@ -23,10 +23,10 @@ inputs:
     description: 'deploy only Redis and what it depends on, and leave out the rest of the application (default: false)'
     required: false
   confine:
-    description: 'refuse every connection from a pod to an address outside the test cluster (default: false; true for a restore drill)'
+    description: 'refuse every connection from a pod to an address outside the test cluster; on kind that is the default, and false allows them (default: true on kind; a restore drill is always confined)'
     required: false
   crash:
-    description: 'after the default faults, kill the master once, so that it cannot save or hand over (default: false)'
+    description: 'end the default faults by killing the master, so that it cannot save or hand over; true also lets a lone server return from a named kill to its last snapshot (default: the default faults end with a crash)'
     required: false
   base:
     description: 'HEAD^1 for the base of a pull request, or a folder with a checkout of the base branch: pass without a run if Redis is unchanged; otherwise lint, run, and upgrade from the base'
@@ -173,7 +173,7 @@ inputs:
     description: 'with the provider kubeconfig: annotation for the LoadBalancers we add, as KEY=VALUE; one per line'
     required: false
   expose:
-    description: 'with the provider kubeconfig: give your internal app or the shipped Redis Services a LoadBalancer; app also opens the built-in page; one per line: app, redis'
+    description: 'with the provider kubeconfig: app sends the load through a LoadBalancer and opens the built-in page; redis lets every other Service be a LoadBalancer or NodePort; one per line: app, redis'
     required: false
   # Faults
   hold:
@@ -263,7 +263,7 @@ inputs:
     description: 'highest number of requests in flight; when it is reached, the generator falls behind (default: 10000)'
     required: false
   generators:
-    description: 'send the load from this many pods in the cluster; they share the rate and the requests in flight (default: none: this process sends the load)'
+    description: 'send the load from this many pods in the cluster; they share the rate and the requests in flight (default: 1 on kubeconfig without expose app; otherwise this process sends the load)'
     required: false
   through:
     description: 'the built-in app connects only to this Service, such as redis-master, and not to the Sentinels (default: the proxy, else the Sentinels, else a Service of the servers)'

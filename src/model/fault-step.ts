@@ -5,9 +5,6 @@ import type { TypeOf } from './schema/nodes.ts';
 import type { faultList } from './schema/plan.ts';
 import { type AimedRole, type Aims, roleOf } from './target.ts';
 
-// biome-ignore lint/performance/noBarrelFile: plan/workload-fields.ts imports it from here
-export { asksForCrash } from './default-faults.ts';
-
 /** One fault of a plan with all defaults filled in. Times are ms unless the name says otherwise. */
 export type FaultStep = NonNullable<FaultPlan['steps']>[number];
 

@@ -1,4 +1,4 @@
-import { asksForCrash } from '../model/fault-step.ts';
+import { asksForCrash } from '../model/default-faults.ts';
 import { isShipped } from '../model/plan.ts';
 import { workloadKinds } from '../model/schema/workloads.ts';
 import { clients } from './codec/clients.ts';

@@ -1,5 +1,4 @@
 /** Keeps the pods of a run inside the test cluster, and records how far that held. */
-
 import { objectName } from '../../kube/manifest-source.ts';
 import { podState } from '../../kube/pod-state.ts';
 import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';
