@@ -230,6 +230,8 @@ export interface SuiteReport {
     readonly interrupted: boolean;
     /** How many rows could run at a time; left out for one. */
     readonly jobs?: number;
+    /** The claims that the suite added to the plan's default; left out without any. */
+    readonly inferredClaims?: readonly string[];
   };
   /** The charts or manifests that were tested; left out without a report, and by earlier releases. */
   readonly setup?: string;

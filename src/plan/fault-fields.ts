@@ -266,10 +266,10 @@ export const faultFields = {
     placeholder: 'CLASSES',
     codec: listOf(choice(faultClasses)),
     defaultText:
-      'one-pod; for cluster-dns, cluster-handover and sentinel-claims also all; for the hardened topologies every class',
+      'one-pod; in a suite also all if every server saves to a claim; for cluster-dns, cluster-handover and sentinel-claims also all; for the hardened topologies every class',
     description:
       'the classes of fault that the set-up should survive (a list; no class includes another); another fault may cause an outage and lose the data whose storage it destroys, but never cause a duplicate or two owners',
-    of: (plan) => plan.faults.claims,
+    of: ({ faults }) => (faults.defaultClaims ? null : faults.claims),
   }),
 };
 

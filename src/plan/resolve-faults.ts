@@ -56,6 +56,7 @@ export function faultsOf(
     keepGoing: values.keepGoing ?? false,
     assertOnly,
     claims: values.claims ?? (shipped ? shippedClaims(values.topology) : ['one-pod']),
+    ...(!values.claims && !shipped && !existing && { defaultClaims: true }),
   };
 }
 

@@ -84,15 +84,6 @@ export interface ProviderEnvironment {
   /** Which requests were lowered, in one line. */
   readonly loweredRequests?: string;
   readonly replacedImages?: readonly ReplacedImage[];
-  /** A startup or readiness probe has passed before its delay was over. */
-  readonly hasProbedEarly?: true;
-}
-
-/** A pod with a probe that passed early, and that its real timer has not tried yet. */
-export interface UnconfirmedPod {
-  readonly pod: string;
-  /** What is left of the delay. */
-  readonly leftMs: number;
 }
 
 /** Finds out whether our own nodes can have an image, before a pod needs it. */
@@ -141,8 +132,6 @@ export interface ProviderOptions {
   readonly applied?: readonly KubeObject[];
   /** What Helm would install, hooks included; left out without a chart. */
   readonly released?: readonly KubeObject[];
-  /** Asks to try startup and readiness probes within their delay too, until `endEarlyProbes`. */
-  readonly probesEarly?: boolean;
   /** Only for an existing set-up: which pods belong to it, and whether they may be broken. */
   readonly adopted?: {
     readonly has: (pod: KubeObject) => boolean;
@@ -335,8 +324,6 @@ export interface Provider extends LogReader {
     labels: Readonly<Record<string, string>>,
     signal: AbortSignal,
   ): Promise<void>;
-  /** From now on every probe keeps its delay. Idempotent; left out where probes always do. */
-  endEarlyProbes?(signal: AbortSignal): Promise<readonly UnconfirmedPod[]>;
   /** The counters of our namespace's liveness probes on a node; left out where no Event is dropped. */
   livenessCounts?(node: string, signal: AbortSignal): Promise<readonly LivenessCount[]>;
   /** The latest lines of the kubelet's own log on a node; left out without access to nodes. */

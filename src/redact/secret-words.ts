@@ -1,5 +1,6 @@
 /** Splits the text of a Secret, in any format, into the words that could be credentials. Pure. */
 
+import { isAbsentValue } from '../kube/resolved/declared-secrets.ts';
 import { cachedByObject } from '../model/collections.ts';
 import { asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
@@ -74,7 +75,9 @@ function secretTexts({ data, stringData }: KubeObject): readonly [string, string
     Object.entries(asMap(map)).flatMap(([key, value]): [string, string][] =>
       typeof value === 'string' ? [[key, Buffer.from(value, encoding).toString()]] : [],
     );
-  return [...texts(data, 'base64'), ...texts(stringData, 'utf8')];
+  return [...texts(data, 'base64'), ...texts(stringData, 'utf8')].filter(
+    ([, text]) => !isAbsentValue(text),
+  );
 }
 
 /** The values, phrases and random words in the entries, unless known to be public. */

@@ -82,6 +82,4 @@ export interface RunResult {
   readonly lastTime: Comparison | null;
   /** The error that ended the run early; null when it ran to its end or ended with a result. */
   readonly failure: unknown;
-  /** The install failed after a probe had passed early, so the report must not count. */
-  readonly needsRealDelays?: boolean;
 }

@@ -11,13 +11,6 @@ import { resolvePlan } from '../plan/resolve.ts';
 import { inputLabel, readInputText } from '../platform/input-text.ts';
 import { commandPaths } from '../platform/own-checkout.ts';
 
-/** The lists of claims that neither a plan file nor a flag gave. A copy of a plan keeps its list. */
-const defaultClaims = new WeakSet<Plan['faults']['claims']>();
-
-export function hasWrittenClaims({ faults }: Plan): boolean {
-  return !defaultClaims.has(faults.claims);
-}
-
 /**
  * Combines the plan file with flags or inputs into one plan.
  * @throws UsageError with its position in the file
@@ -40,7 +33,6 @@ export async function planFrom(
       isDrill,
     },
   });
-  if (!(flags.values.claims ?? file?.values.claims)) defaultClaims.add(plan.faults.claims);
   commandPaths.reports.add(resolve(plan.reportDir));
   return plan;
 }

@@ -1,5 +1,4 @@
 /** Names, counts, repeats and sets aside the runs of `fix`, `fix --base` and the required check. */
-import { renameSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as patchLint from '../lint/proposals.ts';
 import { lintSettings } from '../lint/reported.ts';
@@ -8,6 +7,7 @@ import type { ServerSettings } from '../model/event/settings.ts';
 import { canonicalJson } from '../model/json-value.ts';
 import type { Plan } from '../model/plan.ts';
 import { ranAgainText } from '../model/suite.ts';
+import { discardRun, moveOwnFiles } from '../platform/own-files.ts';
 import { checkPlan } from '../run/check-plan.ts';
 import { defaultJobs, takesCore } from '../run/jobs/capacity.ts';
 import { runAgainAlone } from '../run/jobs/run-again.ts';
@@ -127,7 +127,7 @@ export function openRuns(
   }
 
   function dropEarly(): void {
-    if (early) rmSync(early.task.plan.reportDir, { recursive: true, force: true });
+    if (early) discardRun(early.task.plan.reportDir);
     early = null;
   }
 
@@ -192,8 +192,9 @@ export function openRuns(
 /** Frees a run's name and folder for another run. */
 export function setAside(trial: Trial, suffix: string): Trial {
   const reportDir = `${trial.reportDir}-${suffix}`;
-  rmSync(reportDir, { recursive: true, force: true });
-  renameSync(trial.reportDir, reportDir);
+  discardRun(reportDir);
+  moveOwnFiles(trial.reportDir, reportDir);
+  discardRun(trial.reportDir);
   return { ...trial, name: `${trial.name}-${suffix}`, reportDir };
 }
 

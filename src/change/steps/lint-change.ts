@@ -3,9 +3,9 @@ import type { IgnoreEntry } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { isWorkload } from '../../kube/resolved/objects.ts';
 import { isComparison, isOfClient, isOfRelease } from '../../lint/catalogue.ts';
-import { lintObjects } from '../../lint/findings.ts';
 import { failsOn } from '../../lint/gate.ts';
-import { type LintSource, lintSource } from '../../lint/lint.ts';
+import { lintSource } from '../../lint/lint.ts';
+import { findingsOfBase } from '../../lint/old-errors.ts';
 import type { LintFinding, LintResult } from '../../lint/result.ts';
 import { safeguardRule } from '../../lint/rules/upgrade.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -51,7 +51,8 @@ export async function lintChange(
     : await lintSource(head.forLint, null, signal).catch(skipped);
   if (whole === null) return null;
   const result = old ? withoutExpired(whole, head.source, old.source, state) : whole;
-  const ofBase = old && whyRun !== null ? findingsOfBase(old.forLint) : [];
+  const ofBase =
+    old && whyRun !== null ? findingsOfBase(old.forLint.read, old.forLint.plan.setup.selector) : [];
   const alsoSaidBy: Readonly<Record<string, readonly string[]>> = saidBy;
   for (const { id } of ofBase)
     for (const same of [id, ...(alsoSaidBy[id] ?? [])]) state.warningsOfBase.add(same);
@@ -74,17 +75,6 @@ export async function lintChange(
 /** An error of the comparison blocks whatever `fail-on` says, because a run may not show it. */
 function isHarm(finding: LintFinding): boolean {
   return finding.severity === 'error' && isComparison(finding);
-}
-
-/** A wrong annotation in the base must not block its repair. */
-function findingsOfBase({ read, plan }: LintSource): readonly LintFinding[] {
-  try {
-    const rest = { leftOut: read.leftOut, namespace: read.chart?.release.namespace };
-    return lintObjects(read.objects, { selector: plan.setup.selector, rest }).findings;
-  } catch (error) {
-    if (error instanceof UsageError) return [];
-    throw error;
-  }
 }
 
 /** The suppression of a comparing rule ends with its merge. That of a client's rule is for good. */

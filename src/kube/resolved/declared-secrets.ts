@@ -41,10 +41,14 @@ export function absentValue(file: string): string {
   return `${absentStart}${file}]`;
 }
 
+export function isAbsentValue(text: string): boolean {
+  return text.startsWith(absentStart);
+}
+
 /** The missing files of a Secret's generator, from the folder that was built. */
 export function absentFilesOf(secret: KubeObject): readonly string[] {
   return [...new Set(textsByKey(secret).values())]
-    .filter((text) => text.startsWith(absentStart))
+    .filter(isAbsentValue)
     .flatMap((text) => text.slice(absentStart.length, -1).split(' and '));
 }
 

@@ -1,4 +1,5 @@
 import { asMap } from '../../model/json-value.ts';
+import { redactionMark } from '../../model/text/hidden-values.ts';
 import { configKey } from './names.ts';
 import { entries, field, isGiven, type Part, type Problem, problem, stringValue } from './part.ts';
 
@@ -32,13 +33,14 @@ const requiredKeys: Readonly<Record<string, { all?: readonly string[]; one?: rea
     'kubernetes.io/basic-auth': { one: ['username', 'password'] },
   };
 
-/** The values are secret, so no message repeats them. */
+/** No message repeats a value, nor an invalid key, which is often a value in the wrong place. */
 export function* checkSecret(object: Part): Iterable<Problem> {
   const data = field(object, 'data');
   const plain = field(object, 'stringData');
-  for (const [key, part] of [...entries(data), ...entries(plain)]) yield* checkKey(key, part);
+  for (const [key, part] of [...entries(data), ...entries(plain)])
+    yield* checkKey(key, part, redactionMark);
   for (const [key, part] of entries(data)) {
-    if (!isBase64(stringValue(part))) {
+    if (configKey(key) === null && !isBase64(stringValue(part))) {
       yield problem(part, 'is not base64; for plain text use stringData', `data.${key}`);
     }
   }
@@ -72,11 +74,11 @@ export function* checkSecret(object: Part): Iterable<Problem> {
   }
 }
 
-function* checkKey(key: string, part: Part): Iterable<Problem> {
+function* checkKey(key: string, part: Part, shown = key): Iterable<Problem> {
   const wrong = configKey(key);
   // The API server has already merged stringData into data at this point.
   const list = part.path[0] === 'stringData' ? 'data' : String(part.path[0]);
-  if (wrong !== null) yield problem(part, `is not a key: it ${wrong}`, `${list}[${key}]`);
+  if (wrong !== null) yield problem(part, `is not a key: it ${wrong}`, `${list}[${shown}]`);
 }
 
 function isBase64(text: string): boolean {

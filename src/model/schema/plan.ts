@@ -280,6 +280,9 @@ export const plan = object('The plan as carried out', {
       flag('What the user wrote: true makes every sudden death a crash; false adds none'),
     ),
     defaultCrash: optional(flag('True when the default faults end with a crash that nobody wrote')),
+    defaultClaims: optional(
+      flag('True when nobody wrote the claims, so that a suite may add to them'),
+    ),
     keepGoing: optional(flag('Whether faults go on after a contradiction')),
   }),
   load: object('The load', {

@@ -187,7 +187,10 @@ const environment = object('What it ran on', {
     ),
   ),
   secondRun: optional(
-    oneOf(['host-stall', 'early-probes'], 'Why the plan ran a second time; absent in a first run'),
+    oneOf(
+      ['host-stall', 'early-probes'],
+      'Why the plan ran a second time; absent in a first run. Only releases up to 1.8.0 wrote early-probes',
+    ),
   ),
   loweredRequests: optional(text('Which resource requests were lowered to fit on kind')),
   redisService: optional(

@@ -115,9 +115,7 @@ function partLines({ part, merged }: SuiteHead): readonly string[] {
   ];
 }
 
-function inferenceLines(
-  suite: SuiteHead & { readonly inferredClaims?: readonly string[] },
-): readonly string[] {
+function inferenceLines(suite: SuiteReport['suite']): readonly string[] {
   return (suite.inferredClaims ?? []).map(
     (claim) =>
       `The claim ${claim} is inferred, because every server saves to a PersistentVolumeClaim; to accept a failure in that class, write claims: [one-pod].`,

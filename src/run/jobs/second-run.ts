@@ -1,5 +1,5 @@
 /** The second run of a plan. There is never a third. */
-import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   attemptsLeft,
@@ -10,6 +10,8 @@ import {
 import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import type { RanAgain } from '../../model/suite.ts';
+import { moveOwnFiles, removeOwnFiles } from '../../platform/own-files.ts';
+import { movableFiles } from '../../stored/report-folder.ts';
 
 interface Ended {
   readonly report: Report;
@@ -36,7 +38,7 @@ export async function settleByRun<Result extends Ended>(
   moveInto(folder, 'first-run');
   const second = await runAgain().catch(() => null);
   if (second === null || second.failure !== null) {
-    for (const name of ownEntries(folder)) rmSync(join(folder, name), { recursive: true });
+    removeOwnFiles(folder, movableFiles(folder, 'first-run'));
     restoreFirst(folder);
     return first;
   }
@@ -50,31 +52,15 @@ export async function settleByRun<Result extends Ended>(
   return { ...first, ranAgain: { decidedBy: 'first-run' } };
 }
 
-/** For a first run that never counts, however the second one ends. */
-export function replaceByRun<Result>(folder: string, runAgain: () => Result): Result {
-  moveInto(folder, 'first-run');
-  discount(folder, 'first-run');
-  return runAgain();
-}
-
 type Subfolder = RanAgain['decidedBy'];
-
-/** The hidden entries are the command's claim on the folder. */
-function ownEntries(folder: string): readonly string[] {
-  return readdirSync(folder).filter((name) => name[0] !== '.' && name !== 'first-run');
-}
 
 /** The folder itself stays, because it may be a mount point and other commands must see its claim. */
 function moveInto(folder: string, subfolder: Subfolder): void {
-  const names = ownEntries(folder);
-  mkdirSync(join(folder, subfolder));
-  for (const name of names) renameSync(join(folder, name), join(folder, subfolder, name));
+  moveOwnFiles(folder, join(folder, subfolder), movableFiles(folder, 'first-run'));
 }
 
 function restoreFirst(folder: string): void {
-  const first = join(folder, 'first-run');
-  for (const name of readdirSync(first)) renameSync(join(first, name), join(folder, name));
-  rmSync(first, { recursive: true });
+  moveOwnFiles(join(folder, 'first-run'), folder);
 }
 
 /** A CI server would count its checks too. */

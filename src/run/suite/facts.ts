@@ -34,7 +34,8 @@ export async function readFacts(given: Plan, options: Options): Promise<SuiteFac
   const trial = planOf(given, { id, fault: defaultFault, hold: 'none' }, { failovers: 1 });
   const { setup, steps } = await checkPlan(trial, signal);
   const inferred = inferredClaims(given, setup.objects);
-  const faults = { ...given.faults, claims: [...given.faults.claims, ...inferred] };
+  const { defaultClaims: _, claims, ...others } = given.faults;
+  const faults = { ...others, claims: [...claims, ...inferred] };
   const plan = { ...given, faults, ...(steps && { setup: { steps: [], ...given.setup } }) };
   const provider = await chooseProvider(trial, signal, setup);
   const running = (steps && (await installed(plan, options))) ?? setup;

@@ -1,8 +1,7 @@
 import { mountAt } from '../../kube/resolved/mounts.ts';
 import type { FaultClass } from '../../model/fault.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { isShipped, type Plan } from '../../model/plan.ts';
-import { hasWrittenClaims } from '../plan-from.ts';
+import type { Plan } from '../../model/plan.ts';
 import { mayPersist } from '../server/persistence.ts';
 import { dataFolderOf, type Server } from '../server/server.ts';
 import { dataServerOf } from './declared-servers.ts';
@@ -10,7 +9,7 @@ import { serverWorkloads } from './workloads.ts';
 
 /** What a suite adds to the default claims: servers that persist must survive a full restart. */
 export function inferredClaims(plan: Plan, objects: readonly KubeObject[]): readonly FaultClass[] {
-  if (hasWrittenClaims(plan) || isShipped(plan.setup) || plan.setup.existing) return [];
+  if (!plan.faults.defaultClaims) return [];
   const servers = serverWorkloads(objects, plan.setup.selector)
     .redis.flatMap((workload) => dataServerOf(objects, workload) ?? [])
     .filter(({ replicas }) => replicas !== 0);

@@ -98,7 +98,11 @@ async function inputsOf(root: string, folder: string) {
       const named = repository.inside(dirname(file), text);
       const content = named === null ? null : repository.text(named);
       if (content === null && (/\s|^[\w.]+=/.test(text) || at.includes('literals')))
-        values.push(text);
+        // A value may stand where the name of a Secret's file belongs.
+        values.push(
+          text,
+          ...(at.includes('secretGenerator') ? text.split(/=(.+)/s, 2).slice(1) : []),
+        );
       texts.push(content ?? text);
     }
   }

@@ -6,7 +6,7 @@ import { snapshotPath } from '../../../src/init/plan/plan-file.ts';
 import { nightlyPath, workflowPath } from '../../../src/init/workflow-file.ts';
 import { openWorkspace, runTool } from '../../support/run-tool.ts';
 import { type Files, folderWith, service, workload } from '../cli/searched-repository.ts';
-import { manifestText, mounts } from '../lint/build.ts';
+import { manifestText } from '../lint/build.ts';
 
 const redis = workload('kv') + service('kv');
 

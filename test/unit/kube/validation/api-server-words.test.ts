@@ -32,7 +32,9 @@ describe('an API server refuses, and so do we,', () => {
     expect(error).toBeInstanceOf(UsageError);
     const { message } = error as UsageError;
     expect(message).toMatch(/^case\.yaml:\d+:\d+: /);
-    expect(message).toContain(`: ${field}`);
+    // A Secret's invalid key may be a misplaced value.
+    const isSecretKey = /: Secret \S+ data\S+ is not a key/.test(message);
+    expect(message).toContain(isSecretKey ? ': data[******]' : `: ${field}`);
   });
 });
 

@@ -91,6 +91,7 @@ describe.runIf(hasPrograms)("kustomize's error names its cause and no value", ()
       'kustomization.yaml:3:24',
     ],
     ['a value in place of a file', generator(`files: [a=${secret}]`), '', 'no such file'],
+    ['a password in place of a file', generator('files: [a=hunter!Lilie8842]'), '', 'no such file'],
     [
       'an env file in Latin-1',
       generator('envs: [e]'),
@@ -125,6 +126,7 @@ describe('our own error names the place and the type, and no value', () => {
     [pod('args: --requirepass hunter'), 'args: expected a list, got a text'],
     [configMap('a', 'binaryData: {a: hunter}'), 'is not base64'],
     [configMap('a', 'data:\n\ta: hunter'), 'f.yaml:6:'],
+    [configMap('a', 'data: {A=hunter: b}').replace('ConfigMap', 'Secret'), 'is not a key'],
     [configMap('a', '  annotations: hunter'), 'must be a map, got a text'],
   ])('in the manifest %j', (text, cause) =>
     expectOnlyCause(() => checkedObjects(parseManifests(text, 'f.yaml')), cause),
