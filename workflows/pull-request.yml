@@ -14,7 +14,7 @@ concurrency:
 jobs:
   redis-chaos:
     runs-on: ubuntu-latest
-    timeout-minutes: 40
+    timeout-minutes: 120 # a failure takes up to ten runs, and each may be repeated
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:

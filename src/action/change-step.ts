@@ -5,6 +5,7 @@ import { requireBase } from '../change/base/base-checkout.ts';
 import { checkChange } from '../change/check-change.ts';
 import type { ChangeResult, UnblockingAdvice } from '../change/result.ts';
 import { changeLines, changeMarkdown, shownVerdict, waysMarkdown } from '../change/result-text.ts';
+import { headlineOf } from '../change/standing.ts';
 import { isComparison } from '../lint/catalogue.ts';
 import type { Plan } from '../model/plan.ts';
 import { allowingPrograms } from '../model/release-file.ts';
@@ -20,6 +21,7 @@ import { actionInputs, defaultProvider } from './input-table.ts';
 import { type ActionInputs, inputLines } from './inputs.ts';
 import { annotateFindings } from './lint-step.ts';
 import { setOutputs } from './outputs.ts';
+import { openQueueBase } from './pull-request-base.ts';
 import {
   annotateRun,
   beginMainRun,
@@ -52,9 +54,17 @@ export async function changeStep(
   };
   const request = { ...inputs, base, defaultProvider, workflowInputs: planInputs() } as const;
   const hooks = { permit: allowingPrograms, objectTo };
-  const result = shownIn(await checkChange({ ...request, ...hooks }, plan, running, signal));
+  const check = (folder: string, runs: RunsOptions | null) =>
+    checkChange({ ...request, ...hooks, base: folder }, plan, runs, signal);
+  await using ahead = await openQueueBase(signal);
+  // In a merge queue, what the pull requests ahead change is no reason to test this one.
+  const own = ahead && (await check(ahead.folder, null).catch(() => null));
+  const result = shownIn(
+    await check(ahead && own?.changed === false ? ahead.folder : base, running),
+  );
   const { verdict, changed, upgradeVerdict } = result;
-  setOutputs({ verdict, changed: String(changed), 'upgrade-verdict': upgradeVerdict });
+  const comparison = result.comparison ?? '';
+  setOutputs({ verdict, changed: String(changed), comparison, 'upgrade-verdict': upgradeVerdict });
   await addToSummary(withinLimit(changeMarkdown(result, 'summary', ofBaseline), 'the log'));
   const markdown = changeMarkdown(result, 'comment', ofBaseline);
   commentPart({ verdict: shownVerdict(result), markdown });
@@ -93,10 +103,12 @@ function planInputs(): Record<string, readonly string[]> {
 
 /** The runner keeps the first ten annotations of a level, so lint's come last. */
 async function annotateChange(result: ChangeResult, { probes }: Plan): Promise<void> {
-  const { blocks, reason, notes, routes, runs, lint } = result;
+  const { blocks, notes, routes, runs, lint } = result;
   const verdict = shownVerdict(result);
   if (verdict !== 'pass')
-    logAnnotation(blocks ? 'error' : 'warning', reason, { title: `redis-k8s-chaos: ${verdict}` });
+    logAnnotation(blocks ? 'error' : 'warning', headlineOf(result), {
+      title: `redis-k8s-chaos: ${verdict}`,
+    });
   logFolded('notes', () => {
     for (const way of result.waysThrough) annotateWay(way);
     for (const { level, title, text, file } of notes)

@@ -22,6 +22,8 @@ export const actionOutputs = {
   'comment-file':
     "absolute path of the step's result as a pull request's comment: report-dir/comment.md, or a temporary file when the step wrote no report",
   changed: 'with base: false when Redis is unchanged and nothing ran, otherwise true',
+  comparison:
+    "with base: better, same or worse than the base, or not-shown for a failure that was not shown to be the change's; blank without an answer",
   'upgrade-verdict': 'with base: the verdict of the upgrade, or skipped',
   'base-commit': 'with find-base: the commit that the pull request was merged into',
   'history-dir':
@@ -46,7 +48,7 @@ export function reportOutputs(
   summaryFile: string,
 ): Omit<
   ActionOutputs,
-  'comment-file' | 'changed' | 'upgrade-verdict' | `${'base' | 'history'}-${string}`
+  'comment-file' | 'changed' | 'comparison' | 'upgrade-verdict' | `${'base' | 'history'}-${string}`
 > {
   return {
     verdict: report.verdict,

@@ -1,7 +1,7 @@
 /** The base of a pull request. The event's `base.sha` can be older than the commit that GitHub merged into. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { openJobBase } from '../change/base/git-base.ts';
+import { type GitBase, openJobBase } from '../change/base/git-base.ts';
 import { submodulesOf } from '../init/repository-files.ts';
 import { UsageError } from '../model/errors.ts';
 import { readTextOrNull } from '../platform/files.ts';
@@ -32,6 +32,15 @@ export async function baseCommit(label: string, signal: AbortSignal): Promise<st
   throw new UsageError(
     `${label}: HEAD is not the merge of the pull request's commit ${expected.slice(0, 12)} into its base; run on pull_request, after actions/checkout with fetch-depth: 2 and without ref or path\n${git.stderr}`.trim(),
   );
+}
+
+/** In a merge queue, the commit with the pull requests ahead; null elsewhere, or if the clone lacks it. */
+export async function openQueueBase(signal: AbortSignal): Promise<GitBase | null> {
+  const event = await readTextOrNull(process.env.GITHUB_EVENT_PATH ?? '');
+  const commit: unknown = JSON.parse(event ?? '{}').merge_group?.base_sha;
+  if (typeof commit !== 'string' || !/^[\da-f]{40,}$/.test(commit)) return null;
+  const hasSubmodule = (await submodulesOf('.')).some((path) => existsSync(join(path, '.git')));
+  return hasSubmodule ? null : openJobBase(commit, signal).catch(() => null);
 }
 
 /** Does `work` with the folder that the input `base` names, or with a temporary one. */

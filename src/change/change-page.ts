@@ -32,6 +32,7 @@ import {
   stageNames,
   withoutInputs,
 } from './result-text.ts';
+import { headlineOf } from './standing.ts';
 
 const maxRows = 30;
 
@@ -67,11 +68,11 @@ function changeOverview(result: ChangeResult, reportDir: string): Overview {
     code: snippet?.text,
   }));
   const body = [
+    box('How to proceed', 'plain', ways),
     box('Why', 'fail', blocking),
     ...result.runs
       .filter(({ report }) => report.verdict !== 'pass')
       .map((run) => causes(run.report, `${relative(reportDir, run.reportDir) || '.'}/`)),
-    box('How to proceed', 'plain', ways),
     box('Warnings', 'inconclusive', warnings),
     box(failoverTitle, 'plain', outageLines(result)),
     box('Assumed', 'plain', assumptionTexts(result.assumes)),
@@ -87,7 +88,7 @@ function changeOverview(result: ChangeResult, reportDir: string): Overview {
     verdict: shownVerdict(result),
     badge: badgeOf(result),
     isQualified: reservations(result) !== '' || isUnchecked(result),
-    reason: result.reason,
+    reason: headlineOf(result),
     body: () => body,
     notes: routineNotes(result),
   };

@@ -28,7 +28,7 @@ interface Outcome {
   readonly isUnfollowed?: boolean;
   /** The images that only the pull request has. */
   readonly newImages?: NewImages;
-  /** How the plan's assertions may be weaker than the base's. */
+  /** The fields by which the plan may be weaker than the base's. */
   readonly weakened?: readonly string[];
   /** Two renderings of a changed set-up, which differ in what a chart draws anew. */
   readonly renderings?: readonly [readonly KubeObject[], readonly KubeObject[]];

@@ -21,6 +21,7 @@ import {
 } from './context.ts';
 import type { ChangeResult } from './result.ts';
 import { differenceTexts } from './result-text.ts';
+import { comparisonOf, notesOnFailures } from './standing.ts';
 import { blockAfter, openingWithDecided } from './steps/gate.ts';
 import { gateLint, lintChange } from './steps/lint-change.ts';
 import { runSteps, type StepContext } from './steps/run-steps.ts';
@@ -28,7 +29,7 @@ import { withSameNodes } from './steps/same-nodes.ts';
 
 /**
  * No fault for a change that leaves Redis as it is; otherwise lint, the plan's run, the clients'
- * routes and the upgrade from the base, until one of them fails.
+ * routes and the upgrade from the base, until one of them blocks.
  * @param running null for the static part alone
  */
 export async function checkChange(
@@ -50,8 +51,8 @@ export async function checkChange(
     state.warn('confinement turned off', unconfinedText, inPlan);
   if (weakened.length > 0) {
     // This blocks nothing, because a required check would then forbid any such change to the plan.
-    const text = `this change is judged by its own plan, which may allow more than the base's: ${weakened.join('; ')}`;
-    state.warn('assertions changed', text, inPlan);
+    const text = `this change is judged by its own plan, which may allow more than the base's, because it changes ${weakened.join(', ')}`;
+    state.warn('plan changed', text, inPlan);
   }
   noteRenderEdits(change, state);
   const linted = await lintChange(context, change, running === null);
@@ -69,14 +70,27 @@ export async function checkChange(
     running?.progress.say(
       [`testing, because ${whyRun}`, ...differenceTexts(differences).slice(0, 1)].join(': '),
     );
-  const ofLint = linted && (await gateLint(linted, change, context));
+  const ofLint = linted && (await gateLint(linted, { ...context, change }));
   const toTest = { ...context, change: { ...change, whyRun }, linted, hasNewRoutes, differences };
-  const block = ofLint ?? (running && (await gateRuns(toTest, running))) ?? gateGaps(context);
+  const stop = ofLint ?? (running && (await gateRuns(toTest, running)));
+  state.notes.unshift(...notesOnFailures(state.failures, stop !== null));
+  const block = stop ?? gateGaps(context);
   const isUntested = whyRun === null && change.isUnfollowed === true;
   const { assumes } = plan.setup;
-  const result: ChangeResult = {
-    verdict: state.verdict,
+  const { verdict, failures, notes, losesOldWrites } = state;
+  const found = {
+    verdict,
     blocks: block !== null,
+    failures,
+    notes,
+    curedRules: linted?.curedRules ?? [],
+  };
+  // Lint alone shows only that a change is worse.
+  const isJudged = block?.isBlamed || state.runs.length > 0 || (whyRun === null && !isUntested);
+  const result: ChangeResult = {
+    ...found,
+    comparison: change.base && isJudged ? comparisonOf(found, block?.isBlamed ?? false) : null,
+    losesOldWrites,
     reason:
       block?.reason ??
       (isUntested
@@ -96,7 +110,6 @@ export async function checkChange(
     ...(state.routes && { routes: state.routes }),
     ...(state.failover && { failover: state.failover }),
     warningsOfBase: [...state.warningsOfBase],
-    notes: state.notes,
     waysThrough: block?.waysThrough ?? [],
   };
   const hasRun = !ofLint && (whyRun !== null || hasNewRoutes);

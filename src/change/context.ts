@@ -9,7 +9,13 @@ import type { Runs } from '../trials/runs.ts';
 import type { Trial } from '../trials/trial.ts';
 import type { Change, ComparedChange } from './change.ts';
 import type { FailoverFacts } from './compare/failover-facts.ts';
-import type { ChangeRun, FailoverComparison, Note, UnblockingAdvice } from './result.ts';
+import type {
+  ChangeRun,
+  ComparedFailure,
+  FailoverComparison,
+  Note,
+  UnblockingAdvice,
+} from './result.ts';
 
 export interface ChangeRequest {
   /** The folder that has the base's files. */
@@ -34,6 +40,8 @@ export interface ChangeRequest {
 export interface Block {
   readonly reason: string;
   readonly waysThrough: readonly UnblockingAdvice[];
+  /** Whether the change was shown to be worse than its base. */
+  readonly isBlamed?: boolean;
 }
 
 /** What the stages have found so far. */
@@ -45,8 +53,10 @@ export class ChangeState {
   /** From the first run that injected a fault into the base. */
   factsOfBase: FailoverFacts | null = null;
   failover?: FailoverComparison;
-  /** What a run of the base failed, if the fresh install shares any of it. */
-  oldFailures: readonly Finding[] = [];
+  /** The rank of the step that no run of the base got past. */
+  baseFailsAt = Infinity;
+  losesOldWrites = false;
+  readonly failures: ComparedFailure[] = [];
   readonly runs: ChangeRun[] = [];
   readonly notes: Note[] = [];
   readonly warningsOfBase = new Set<string>();
@@ -57,11 +67,7 @@ export class ChangeState {
   }
 
   /** `text` has no secret, because the comment shows it. */
-  warn(
-    title: string,
-    text: string,
-    more: Pick<Note, 'file' | 'isGap' | 'isWaiver' | 'isOldDefect'> = {},
-  ): void {
+  warn(title: string, text: string, more: Pick<Note, 'file' | 'isGap' | 'isWaiver'> = {}): void {
     this.notes.push({ level: 'warning', title, text, ...more });
   }
 

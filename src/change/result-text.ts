@@ -1,4 +1,4 @@
-/** The check's result for people: the verdict, what changed, why, and the way through. */
+/** The check's result for people: the verdict, what changed, the way through, and why. */
 
 import { isOfRelease } from '../lint/catalogue.ts';
 import { regressionRule } from '../lint/rules/upgrade.ts';
@@ -22,9 +22,12 @@ import { type Line, labelled, verdictTones } from '../report/text/terminal-lines
 import { warningLink } from '../report/text/warning-text.ts';
 import { capitalised, lossMark, markedTitle } from '../report/verdict-marks.ts';
 import type { ChangeResult, ChangeRun, Difference, UnblockingAdvice } from './result.ts';
+import { headlineOf } from './standing.ts';
 
 const maxFields = 8;
 const maxObjects = 4;
+/** What a reviewer reads of a comment. The titles of its folds bring that to 300 words. */
+const maxOpenWords = 250;
 export const stageNames = { 'fresh-install': 'Fresh install', upgrade: 'Upgrade from the base' };
 
 /** A finding of lint or of the routes, a run's warning, or a note, which has no link. */
@@ -209,6 +212,21 @@ export function waysMarkdown(ways: readonly UnblockingAdvice[]): string {
   );
 }
 
+const wordsIn = (text: string): number => text.match(/\S+/g)?.length ?? 0;
+
+/** Folds each section that does not fit into the words that those before it have left. */
+function foldedBeyond(words: number, sections: readonly string[]): readonly string[] {
+  let left = words;
+  return sections.map((text) => {
+    if (wordsIn(text) > left && text !== '') {
+      const title = /^#+ (.*)\n+/.exec(text);
+      return folded(title?.[1] ?? 'More', [text.slice(title?.[0].length ?? 0)]);
+    }
+    left -= wordsIn(text);
+    return text;
+  });
+}
+
 /** @param baseline the comparison with one, as Markdown */
 export function changeMarkdown(
   given: ChangeResult,
@@ -223,22 +241,38 @@ export function changeMarkdown(
   const title = isUnchecked(result) ? `${lossMark} Not checked` : judged;
   const bullets = (texts: readonly string[]) => texts.map((text) => `- ${cell(text)}`);
   const details = runs.map(({ report }) => evidenceBlocks(report, form === 'summary'));
-  const blocks = [
-    `## ${title}${reserved}: ${cell(result.reason)}`,
+  const top = [
+    `## ${title}${reserved}: ${cell(headlineOf(result))}`,
     bullets(assumptionLines(result.assumes)).join('\n'),
+    waysMarkdown(result.waysThrough),
+  ];
+  const sections = [
     section('What changed', bullets(differenceTexts(result.differences))),
     section('Why', blocking.map(itemMarkdown)),
-    ...runs.map(({ report }) => firstFailure(report, 'Why')),
-    ...runs.flatMap(briefPath).map((path) => `${cell(path)} ${briefPurpose}`),
-    waysMarkdown(result.waysThrough),
+    ...runs.map((run) =>
+      joinBlocks([
+        firstFailure(run.report, 'Why'),
+        ...briefPath(run).map((path) => `${cell(path)} ${briefPurpose}`),
+      ]),
+    ),
     baseline,
-    section('Warnings', warnings.map(itemMarkdown)),
+    section('Warnings', warnings.filter(({ link }) => !link).map(itemMarkdown)),
+    section(
+      'Warnings of lint and of the runs',
+      warnings.filter(({ link }) => link).map(itemMarkdown),
+    ),
     section(failoverTitle, outageLines(result)),
     ...runs.map((run) => section(stageNames[run.stage], [answersMarkdown(figuresOf(run))])),
     section('Notes', [
       ...notices.map(itemMarkdown),
       ...caveatsOfRuns(runs.map(({ report }) => report)),
     ]),
+  ];
+  const blocks = [
+    ...top,
+    ...(form === 'comment'
+      ? foldedBeyond(maxOpenWords - wordsIn(top.join(' ')), sections)
+      : sections),
     folded(`Also in the base: ${idsOf(ofBase)}`, ofBase.map(itemMarkdown)),
     folded('What lint read', lint && result.changed ? bullets(totalLines(lint)) : []),
     ...runs.map(({ stage }, at) => {
@@ -252,7 +286,7 @@ export function changeMarkdown(
 /** @param verbose also prints the warnings that the base has too */
 export function changeLines(result: ChangeResult, verbose = false): readonly Line[] {
   return [
-    ...labelled(`${badgeOf(result)}: `, result.reason, {
+    ...labelled(`${badgeOf(result)}: `, headlineOf(result), {
       tone:
         reservations(result) || isUnchecked(result) ? 'open' : verdictTones[shownVerdict(result)],
     }),
@@ -285,10 +319,6 @@ function detailLines(result: ChangeResult, verbose: boolean): readonly Line[] {
   return [
     ...indented(assumptionLines(result.assumes)),
     ...part('What changed', indented(differenceTexts(result.differences))),
-    ...part('Why', [
-      ...blocking.flatMap(itemLines),
-      ...failed.flatMap(({ report }) => shortCauseLines(report)),
-    ]),
     ...part(
       'How to proceed',
       result.waysThrough.flatMap(({ text, snippet }) => [
@@ -296,6 +326,10 @@ function detailLines(result: ChangeResult, verbose: boolean): readonly Line[] {
         ...code(snippet?.text),
       ]),
     ),
+    ...part('Why', [
+      ...blocking.flatMap(itemLines),
+      ...failed.flatMap(({ report }) => shortCauseLines(report)),
+    ]),
     ...part('Warnings', warnings.flatMap(itemLines)),
     ...part(failoverTitle, indented(outageLines(result))),
     ...part(

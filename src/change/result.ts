@@ -3,6 +3,7 @@ import type { Report } from '../model/report.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import type { Place, Snippet } from '../model/verdict/fix.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
+import type { Failure } from '../trials/failures.ts';
 
 /** What `run --base` and `lint --base` print with `--json`. */
 export interface ChangeResult {
@@ -10,6 +11,14 @@ export interface ChangeResult {
   /** Whether the check fails. `fail-on` can block a change whose verdict is a pass. */
   readonly blocks: boolean;
   readonly reason: string;
+  /** Null if the sides were not compared, or the check ended without an answer. */
+  readonly comparison: Comparison | null;
+  /** What the runs of either side failed. */
+  readonly failures: readonly ComparedFailure[];
+  /** The lint rules of which only the base has an error. */
+  readonly curedRules: readonly string[];
+  /** Whether the rollout lost writes that a restart of the base would lose too. */
+  readonly losesOldWrites: boolean;
   /** False when Redis is the same as in the base. */
   readonly changed: boolean;
   /** False when the base has no such set-up, or one that cannot be read. */
@@ -33,6 +42,26 @@ export interface ChangeResult {
   readonly waysThrough: readonly UnblockingAdvice[];
   /** The path of index.html, if the check left a report. */
   readonly page?: string;
+}
+
+/** `not-shown`: the change had a failure that was not shown to be its own. */
+export type Comparison = 'better' | 'same' | 'worse' | 'not-shown';
+
+export interface ComparedFailure extends Failure {
+  /**
+   * `new` blocks. `old`: the base has it. `unreached`: the base always fails before it. `unproven`:
+   * too few runs show it, or it has no control. `cured`: only the base has it, in each of its runs.
+   */
+  readonly state: 'new' | 'old' | 'unreached' | 'unproven' | 'cured';
+  readonly message: string;
+  readonly cause: string | null;
+  readonly change: Tally;
+  readonly base: Tally;
+}
+
+interface Tally {
+  readonly failed: number;
+  readonly runs: number;
 }
 
 /** A field of a deployed object, or with an empty `field` the object itself. Secrets are hidden. */

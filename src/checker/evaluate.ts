@@ -59,7 +59,7 @@ import { lastActionLines } from './seen/last-actions.ts';
 import { lossLines } from './seen/lines.ts';
 import { lossEvidence } from './seen/loss.ts';
 import { unjudgedExporters } from './structure/metrics.ts';
-import { faultVerdicts } from './verdict/fault-verdicts.ts';
+import { faultVerdicts, withFaultIds } from './verdict/fault-verdicts.ts';
 import { leftOutFailovers } from './verdict/left-out.ts';
 import { declaredExemptions, notJudgedOf } from './verdict/not-judged.ts';
 import { leftovers, runVerdict, unlessTestedOutside } from './verdict/run-verdict.ts';
@@ -165,6 +165,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
       const { observed } = isReworded ? finding : (causes[index] ?? finding);
       return forReport(withHeadline(run, { ...causes[index], ...finding, observed }));
     })
+    .map((finding) => withFaultIds(run, load, finding, analysis.rollbacks))
     .sort((a, b) => checkIds.indexOf(a.id) - checkIds.indexOf(b.id));
   const findings = all.filter(({ decidedBy }) => decidedBy === undefined);
   const superseded = all.filter(({ decidedBy }) => decidedBy !== undefined);
@@ -274,7 +275,12 @@ function asAttempt(
 /** A finding without the fields that only the checker needs. */
 function forReport(finding: Finding): Finding {
   const { symptoms, risks, exemptions, dependsOnHost, missingEvidence, ...reported } = finding;
-  return reported;
+  const isTemporary =
+    finding.id === 'single-master' &&
+    finding.verdict === 'fail' &&
+    symptoms?.[0] !== undefined &&
+    symptoms.every(({ kind }) => kind === 'wrote-to-old-master');
+  return isTemporary ? { ...reported, isTemporary } : reported;
 }
 
 /** Adds to each failure its events and its known cause, and to all but a pass what Redis and Kubernetes said. */

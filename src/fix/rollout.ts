@@ -15,13 +15,15 @@ import {
   failuresOf,
   harm,
   hasStarted,
+  idsOf,
   type Review,
   type RunPlan,
   requirePass,
   reviewWithObjection,
   type Trial,
 } from '../trials/trial.ts';
-import { defectInRestart, runControl, runUpgrade } from '../trials/upgrade-runs.ts';
+import { runUpgrade } from '../trials/upgrade-runs.ts';
+import { avoidingOldPods, defectInRestart, runControl } from './old-pods.ts';
 
 export interface Rollout {
   readonly upgrade: PlannedUpgrade;
@@ -37,9 +39,9 @@ export interface Rollout {
 export type RolloutReview = Review & { readonly restartAfter?: Trial };
 
 const names = {
-  control: 'restart-before',
-  freshBase: 'upgrade-fresh',
-  withoutRestart: 'upgrade-without-restart',
+  controlName: 'restart-before',
+  freshBaseName: 'upgrade-fresh',
+  withoutRestartName: 'upgrade-without-restart',
 };
 
 /** An error in a run must not cost the patch, so the report's verdict alone speaks for it. */
@@ -53,7 +55,8 @@ const notAfterFailover =
 /** @returns null if a failure has extended the patch, which then needs another round */
 export async function reviewRollout(rollout: Rollout, run: RunPlan): Promise<Review | null> {
   const { upgrade, before, freshInstall } = rollout;
-  const decided = await runUpgrade(upgrade, { run: byReport(run), names, before, freshInstall });
+  const options = { ...names, run: byReport(run), before, freshInstall };
+  const decided = await avoidingOldPods(await runUpgrade(upgrade, options), upgrade, options);
   if (hasStarted(decided) && (await rollout.extendPatch(decided))) return null;
   const notes = [
     ...(canFailOver(before) && !startsAfterFailover(upgrade, rollout) ? [notAfterFailover] : []),
@@ -76,8 +79,9 @@ export async function reviewFailedRollout(
   made?: Trial | null,
 ): Promise<RolloutReview> {
   const { objections = [] } = requirePass(failed);
-  const control = made ?? (await runControl(names.control, sides.upgrade.restart, byReport(run)));
-  if (!control || defectInRestart(failed, control, {}) === null) {
+  const control =
+    made ?? (await runControl(names.controlName, sides.upgrade.restart, byReport(run)));
+  if (!control || defectInRestart(failed, control) === null) {
     const isHarm = control && withoutFailover(control).report.verdict === 'pass';
     const reason = 'your files survive a restart, but not the rollout of the patch';
     return { objections: [...(isHarm ? [harm(reason)] : []), ...objections] };
@@ -90,7 +94,7 @@ export async function reviewFailedRollout(
   );
   const { objections: ofRestart } = requirePass(restartAfter);
   if (ofRestart) return { objections: [...objections, ...ofRestart], restartAfter };
-  const ids = [...new Set(failuresOf(failed).map(({ id }) => id))].join(', ');
+  const ids = idsOf(failuresOf(failed));
   const reason = `the rollout meets the old pods' defect once more: it fails ${ids}, as a plain restart does without the patch and does not with it`;
   return { risks: [{ kind: 'pod-replaced', reason, workloads: [] }] };
 }

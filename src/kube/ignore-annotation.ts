@@ -27,9 +27,14 @@ export function annotationPaths(object: KubeObject): readonly (readonly string[]
 const entryPattern = /([^\s,][^\s,(]*)(?:\s*\(((?:[^()]|\([^()]*\))*)\))?/g;
 
 export function entriesAt(object: KubeObject, path: readonly string[]): readonly IgnoreEntry[] {
-  return [...String(valueAt(object, path) ?? '').matchAll(entryPattern)].map(
-    ([, id = '', reason = '']) => ({ id, reason: reason.trim().replaceAll(/\s+/g, ' ') || null }),
-  );
+  return entriesIn(String(valueAt(object, path) ?? ''));
+}
+
+export function entriesIn(text: string): readonly IgnoreEntry[] {
+  return [...text.matchAll(entryPattern)].map(([, id = '', reason = '']) => ({
+    id,
+    reason: reason.trim().replaceAll(/\s+/g, ' ') || null,
+  }));
 }
 
 /** The entries as they are written, whether or not they are valid. */
@@ -38,11 +43,11 @@ export function ignoreEntries(object: KubeObject): readonly IgnoreEntry[] {
 }
 
 /** The annotation as a line of YAML. An entry replaces an earlier one with its id. */
-export function ignoreLine(entries: readonly IgnoreEntry[]): string {
+export function ignoreLine(entries: readonly IgnoreEntry[], key = ignoreAnnotation): string {
   const text = [...new Map(entries.map(({ id, reason }) => [id, reason]))]
     .map(([id, reason]) => (reason === null ? id : `${id} (${reason})`))
     .join(', ');
-  return `${ignoreAnnotation}: ${text.includes('(') ? JSON.stringify(text) : text}`;
+  return `${key}: ${text.includes('(') ? JSON.stringify(text) : text}`;
 }
 
 /** @throws UsageError for an entry that names neither a rule nor a check with a reason */

@@ -17,18 +17,24 @@ export const onlyForKeptData: readonly string[] = [
  */
 const lowered = [
   'claims-left-behind',
+  'last-copy-removed',
   'data-folder-changed',
   'appendonly-switched-on',
   'appendonly-switched-off',
 ];
 
-/** The result for a plan with `loss: any`. */
-export function withAllowedLoss(result: LintResult): LintResult {
+/** The result for a plan with `loss: any`. `applies` limits that to some findings. */
+export function withAllowedLoss(
+  result: LintResult,
+  applies: (finding: LintFinding) => boolean = () => true,
+): LintResult {
+  const isIn = (ids: readonly string[], one: LintFinding) => ids.includes(one.id) && applies(one);
+  const leftOut = result.findings.filter((one) => isIn(onlyForKeptData, one));
   const findings = result.findings
-    .filter(({ id }) => !onlyForKeptData.includes(id))
-    .map((one): LintFinding => (lowered.includes(one.id) ? { ...one, severity: 'warning' } : one))
+    .filter((one) => !leftOut.includes(one))
+    .map((one): LintFinding => (isIn(lowered, one) ? { ...one, severity: 'warning' } : one))
     .toSorted(bySeverity);
-  const ids = onlyForKeptData.filter((id) => result.findings.some((one) => one.id === id));
+  const ids = onlyForKeptData.filter((id) => leftOut.some((one) => one.id === id));
   const note = `the plan has loss: any, so lint leaves out ${ids.join(', ')}`;
   return { ...result, findings, ...(ids.length > 0 && { notes: [...(result.notes ?? []), note] }) };
 }

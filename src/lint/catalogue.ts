@@ -21,7 +21,7 @@ import { podIdentityRules } from './rules/pod-identity.ts';
 import { quotaRule } from './rules/quota.ts';
 import { readinessRules } from './rules/readiness.ts';
 import { monitoredNameRule, refusedConfigRules } from './rules/refused-config.ts';
-import { releaseRules } from './rules/release.ts';
+import { lastCopyRuleId, releaseRules } from './rules/release.ts';
 import { resourceRules } from './rules/resources.ts';
 import { routingRules } from './rules/routing.ts';
 import { sentinelRules } from './rules/sentinel.ts';
@@ -29,7 +29,7 @@ import { sharedFolderRule } from './rules/shared-folder.ts';
 import { startRules } from './rules/start.ts';
 import { storageRules } from './rules/storage.ts';
 import { noEffectRule } from './rules/supplied-settings.ts';
-import { regressionRule, upgradeRules } from './rules/upgrade.ts';
+import { regressionRule, safeguardRule, upgradeRules } from './rules/upgrade.ts';
 
 /** The rules that look at one server at a time. */
 export const serverRules: readonly LintRule[] = [
@@ -82,6 +82,11 @@ export const lintRules: readonly (
   regressionRule,
   ...liveRules,
 ];
+
+/** Whether only the required check applies the rule. */
+export function needsBase(id: string): boolean {
+  return id === safeguardRule.id || id === lastCopyRuleId;
+}
 
 export function isAdvisory({ id }: LintFinding): boolean {
   return serverRules.some((rule) => rule.id === id && rule.isAdvisory);

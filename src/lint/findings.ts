@@ -13,7 +13,7 @@ import { hiddenVariableNotes } from '../source/server/hidden-variables.ts';
 import { namespacesIn } from '../source/server/server.ts';
 import { unmountedConfigs } from '../source/server/texts.ts';
 import type { Source } from '../source/source.ts';
-import { clientRules, lintRules, serverRules } from './catalogue.ts';
+import { clientRules, lintRules, needsBase, serverRules } from './catalogue.ts';
 import { clientProblems } from './clients.ts';
 import { fixWriter } from './own-fix.ts';
 import { predecessorsIn } from './predecessors.ts';
@@ -22,7 +22,6 @@ import { bySeverity } from './result.ts';
 import type { LintedRelease } from './rule.ts';
 import { releaseRules } from './rules/release.ts';
 import { unjudgedSupplyNotes } from './rules/supplied-settings.ts';
-import { safeguardRule } from './rules/upgrade.ts';
 import { severityFor } from './severity.ts';
 import { type Subject, subjectsOf } from './subject.ts';
 
@@ -84,7 +83,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
   const reported = new Map<KubeObject, Set<string>>();
   for (const server of subjects) {
     for (const rule of serverRules) {
-      if (rule === safeguardRule && !context.hasBase) continue;
+      if (!context.hasBase && needsBase(rule.id)) continue;
       const { id, of, check } = rule;
       const problem =
         of === 'both' || of === server.kind
@@ -126,6 +125,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
     }
   }
   for (const { id, fix, confirm, check } of previous.length > 0 ? releaseRules : []) {
+    if (!context.hasBase && needsBase(id)) continue;
     for (const { origin, severity, message, file } of check(release, oldRelease, predecessors)) {
       const { object, path } = origin;
       const keys = reported.get(object) ?? new Set();

@@ -1,11 +1,14 @@
 import type { FailOn } from '../model/verdict/warning.ts';
-import type { LintResult } from './result.ts';
+import type { LintFinding, LintResult } from './result.ts';
+
+/** Without a base, every error is new. */
+export function isNewError({ severity, isNew, isOldError }: LintFinding): boolean {
+  return severity === 'error' && isNew !== false && !isOldError;
+}
 
 /** Whether the findings fail the command. With `failure`, none does. */
-export function failsOn(failOn: FailOn, result: LintResult): boolean {
+export function failsOn(failOn: FailOn, { findings }: LintResult): boolean {
+  if (failOn === 'error') return findings.some(isNewError);
   // A change is not blamed for a client's mistake that was there before.
-  const findings = result.findings.filter(({ isNew }) => isNew !== false);
-  if (failOn === 'error')
-    return findings.some((one) => one.severity === 'error' && !one.isOldError);
-  return failOn === 'warning' && findings.length > 0;
+  return failOn === 'warning' && findings.some(({ isNew }) => isNew !== false);
 }

@@ -196,7 +196,11 @@ export async function lintSource(
     )(ruleFlags);
   const first = { plan, source: read, where, result: whole, commandWith };
   const compared = await withNextRelease(first, locatorOf, signal);
-  return (flags.values.loss ?? file.values.loss) === 'any' ? withAllowedLoss(compared) : compared;
+  const mayLose = (one: Pick<LintSource, 'file' | 'flags'>) =>
+    (one.flags.values.loss ?? one.file.values.loss) === 'any';
+  // A change cannot give up the base's data by editing its own plan.
+  const applies = (one: LintFinding) => mayLose(base && isComparison(one) ? base : { file, flags });
+  return compared.findings.some(applies) ? withAllowedLoss(compared, applies) : compared;
 }
 
 function operatorNotes(objects: readonly KubeObject[]): string[] {

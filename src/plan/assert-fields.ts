@@ -1,4 +1,4 @@
-import { choice, duration, flag, listOf, size, text } from './codec/codec.ts';
+import { choice, duration, listOf, size, text } from './codec/codec.ts';
 import { checksThatFail } from './codec/steps.ts';
 import { field } from './field.ts';
 
@@ -42,15 +42,6 @@ export const assertFields = {
     description: 'how much of the latest writes a restore may lose after every copy was destroyed',
     of: (plan) => plan.assert.restoreLossMs ?? null,
   }),
-  blockRegressions: field({
-    path: 'assert.blockRegressions',
-    flag: null,
-    placeholder: null,
-    codec: flag(),
-    defaultText: 'false',
-    description: 'with a base, block a change that makes the failover worse, and not only warn',
-    of: (plan) => plan.assert.blockRegressions ?? null,
-  }),
   acceptRegression: field({
     path: 'assert.acceptRegression',
     flag: null,
@@ -58,7 +49,7 @@ export const assertFields = {
     codec: text(),
     defaultText: null,
     description:
-      "why one change may make the failover worse; it counts while the base's plan lacks it",
+      "waivers for a chart that cannot carry their annotation, or why the failover may get worse; they count while the base's plan lacks them",
     of: (plan) => plan.assert.acceptRegression ?? null,
   }),
   mustFail: field({

@@ -9,6 +9,8 @@ import type { PlanFieldId, PlanValues } from './plan-values.ts';
 const idByPath: ReadonlyMap<string, PlanFieldId> = new Map(
   planFieldIds.map((id) => [planField(id).path, id]),
 );
+/** Plans of 1.8.0 have this switch, for what is now always so. */
+const formerPath = 'assert.blockRegressions';
 const sections: ReadonlySet<string> = new Set(
   [...idByPath.keys()].flatMap((path) => (path.includes('.') ? (path.split('.')[0] ?? []) : [])),
 );
@@ -49,6 +51,7 @@ export function parsePlan(text: string, file: string): PlanSource {
   for (const [keys, value] of entries(document, document.value)) {
     const path = keys.join('.');
     const id = idByPath.get(path);
+    if (path === formerPath) continue;
     if (!id) throw unknownKey(document, keys);
     if (value === null) continue;
     const items = Array.isArray(value)

@@ -167,7 +167,6 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       ...(values.projectToBytes ? { projectToBytes: values.projectToBytes } : {}),
       loss: values.loss ?? 'window',
       ...(values.restoreLossMs !== undefined && { restoreLossMs: values.restoreLossMs }),
-      ...(values.blockRegressions && { blockRegressions: true }),
       ...(values.acceptRegression && { acceptRegression: values.acceptRegression }),
       mustFail: values.mustFail ?? [],
     },

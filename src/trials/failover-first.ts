@@ -2,7 +2,7 @@
 
 import type { FreshInstallEvent } from '../model/event/settings.ts';
 import { defaultFault } from '../model/fault.ts';
-import { faultId } from '../model/fault-step.ts';
+import { faultId, firstAttemptOf } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
@@ -10,6 +10,7 @@ import type { Finding } from '../model/verdict/finding.ts';
 import { mayReturnEarly } from '../report/text/return-text.ts';
 import { withFailoverFirst } from '../run/suite/choice.ts';
 import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
+import { rolloutStep, type StepOf } from './failures.ts';
 import { failuresOf, type Reported, type Trial, withoutFindings } from './trial.ts';
 
 export function hasManagedFailover({ environment }: Report): boolean {
@@ -23,6 +24,8 @@ export function canFailOver({ servers, report }: Trial): boolean {
 export interface EarlierRuns {
   /** A run of the old files. */
   readonly before?: Trial | undefined;
+  /** Whether a run of the old files has failed a deletion of the master. */
+  readonly hasFailedDeletion?: boolean;
   /** The fresh install of the new files: its report once it has ended, and its servers. */
   readonly fresh?: Report;
   readonly freshInstall?: FreshInstallEvent;
@@ -31,6 +34,7 @@ export interface EarlierRuns {
 /** Decides by the best evidence at hand. */
 export function startsAfterFailover(upgrade: PlannedUpgrade, runs: EarlierRuns): boolean {
   const { before, fresh, freshInstall } = runs;
+  if (runs.hasFailedDeletion) return false;
   if (before) return canFailOver(before) && !staysBrokenAfterFailover(before);
   if (upgrade.canFailOver !== null) return upgrade.canFailOver;
   // Where scripts hide the base's topology, the head's is the best guess.
@@ -42,7 +46,7 @@ export function startsAfterFailover(upgrade: PlannedUpgrade, runs: EarlierRuns):
 }
 
 /** No rollout can follow a failover from which the set-up does not recover. */
-export function staysBrokenAfterFailover(trial: Reported): boolean {
+function staysBrokenAfterFailover(trial: Reported): boolean {
   const [first] = trial.report.faults;
   return (
     first?.name === defaultFault &&
@@ -54,13 +58,21 @@ export function staysBrokenAfterFailover(trial: Reported): boolean {
   );
 }
 
-export function afterFailover(plan: Plan): Plan {
+export function afterFailover(plan: Plan, keepGoing = true): Plan {
   const { faults } = withFailoverFirst(plan);
-  return { ...plan, faults: { ...faults, keepGoing: true } };
+  return { ...plan, faults: { ...faults, keepGoing } };
 }
 
-export function isOfFailover(finding: Finding): boolean {
-  return finding.faultId === faultId(1);
+const isFirst = (id: string | undefined): boolean => firstAttemptOf(id ?? '') === faultId(1);
+
+export function isOfFailover({ faultId, faultIds }: Finding): boolean {
+  return (faultIds ?? [faultId]).every(isFirst);
+}
+
+/** A rollout's run has one step. The failover before it hits the old files, and counts for nobody. */
+export function stepsOfRollout({ report }: Reported): StepOf {
+  const hasFailover = report.faults[0]?.name === defaultFault;
+  return (id) => (hasFailover && isFirst(id) ? null : { step: rolloutStep, rank: 1 });
 }
 
 /** A rollout that replaces no pod has no victim, so only its checks show it. */

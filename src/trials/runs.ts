@@ -33,7 +33,7 @@ export interface CommandContext {
 export interface RunsOptions extends CommandContext, Pick<Task, 'invocation'> {
   /** Names the shared journal and kind cluster. */
   readonly id?: string;
-  /** Lets the command add to each run in its own process, which is every run but an early one. */
+  /** Lets the command add to each run in its own process, which is every run that is made alone. */
   readonly launchOf?: (head: RunHead) => Launch;
   /** For tests. */
   readonly runner?: Runner;
@@ -82,9 +82,9 @@ export function openRuns(
   let lastRound: string | null = null;
   let started = trials.length;
 
-  function taskOf({ purpose: _, isMain, ...head }: RunHead, plan: Plan): Task {
+  function taskOf({ purpose: _, isMain, isBeside: __, ...head }: RunHead, plan: Plan): Task {
     // A base's run has another working folder.
-    const root = resolve(folder) === absolute ? folder : absolute;
+    const root = resolve(head.cwd ?? '.', folder) === absolute ? folder : absolute;
     return {
       ...head,
       title: head.name.replace(/^round-/, 'patch '),
@@ -150,12 +150,14 @@ export function openRuns(
   }
 
   async function run(head: RunHead, plan: Plan, next: NextRun | null = null): Promise<Trial> {
-    const { name, purpose } = head;
+    const { name, purpose, isBeside } = head;
     if (taken?.name === name) return taken;
-    const task = { ...taskOf(head, plan), launch: launchOf(head) };
+    const task = { ...taskOf(head, plan), ...(!isBeside && { launch: launchOf(head) }) };
     const result =
       (await takeEarly(taskOf(head, plan))) ??
-      (await (next ? startWithNext(task, purpose, next) : start(task, purpose)));
+      (await (next
+        ? startWithNext(task, purpose, next)
+        : start(task, purpose, isBeside ? {} : undefined)));
     const { report, failure, reported } = await decide(task, result);
     signal.throwIfAborted();
     progress.say(`${task.title}: ${report.verdict}`);

@@ -4,6 +4,7 @@ import { firstAttemptOf, withList } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
+import { namedKinds } from './failures.ts';
 import {
   failuresOf,
   type Objection,
@@ -59,9 +60,6 @@ function missedFaults(earlier: Named, later: Named): readonly string[] {
   const injected = faultsOf(later);
   return [...new Set(faultsOf(earlier))].filter((fault) => !injected.includes(fault));
 }
-
-/** Other subjects, such as channels, may have drawn names. */
-const namedKinds: readonly string[] = ['page', 'workload', 'probe'];
 
 function compareCheck(old: Finding, { name, report }: Named): Objection | null {
   if (old.expectedRed || old.verdict === 'inconclusive') return null;

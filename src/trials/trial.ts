@@ -22,12 +22,14 @@ export interface Trial {
   readonly takenOver?: Omit<Report['run'], 'wallMs'>;
 }
 
-export interface RunHead extends Pick<Order, 'freshInstall' | 'newImages' | 'triesRoutes'> {
+export interface RunHead extends Pick<Order, 'freshInstall' | 'newImages' | 'triesRoutes' | 'cwd'> {
   readonly name: string;
   /** Completes "testing". */
   readonly purpose: string;
   /** The report goes into the command's own folder, and not into the subfolder `name`. */
   readonly isMain?: boolean;
+  /** It may share the machine, and has a process of its own. */
+  readonly isBeside?: boolean;
 }
 
 export type RunPlan = (head: RunHead, plan: Plan) => Promise<Trial>;
@@ -64,6 +66,10 @@ export type Reported = Pick<Trial, 'report'>;
 
 export function failuresOf({ report }: Reported): readonly Finding[] {
   return report.checks.filter(isFailure);
+}
+
+export function idsOf(findings: readonly Finding[]): string {
+  return [...new Set(findings.map(({ id }) => id))].join(', ');
 }
 
 export function hasStarted(trial: Reported): boolean {

@@ -4,34 +4,51 @@ import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import { withGuardsOf } from '../../plan/resolve.ts';
+import type { RunHead, Trial } from '../../trials/trial.ts';
 import type { RunningContext } from '../context.ts';
 import { inBase } from './base-checkout.ts';
 
+type Context = Omit<RunningContext, 'runs'>;
+
 /**
- * Calls `run` in the base's folder with the base's plan, which gets the head's seed and cluster.
+ * The base's plan with the head's seed and cluster.
  * @throws UsageError for a base that needs more than the head's plan allows
  */
-export function withBasePlan<Result>(
-  { base, plan, change }: Omit<RunningContext, 'runs'>,
-  run: (plan: Plan) => Promise<Result>,
-): Promise<Result> {
+export function basePlan({ plan, change }: Context): Plan {
   const own = change.base.plan;
-  const { kubeconfig, podPatch } = plan.provider;
+  // The user has agreed to the head's cluster and commands, and not to those of an older plan.
+  const hasOwnCommand = own.setup.steps?.some(
+    ({ command }) =>
+      command && !plan.setup.steps?.some((one) => isDeepStrictEqual(one.command, command)),
+  );
+  if (hasOwnCommand) throw new UsageError('its plan has a command that this plan lacks');
+  if (own.setup.existing) throw new UsageError('its plan is about an existing set-up');
+  const { name, kubeconfig, podPatch } = plan.provider;
   const provider = {
     ...plan.provider,
+    namespace: (name === 'kubeconfig' ? plan : own).provider.namespace,
     kubeconfig: kubeconfig && resolve(kubeconfig),
     ...(podPatch && { podPatch: resolve(podPatch) }),
   };
-  const shared = { seed: plan.seed, keep: 'never' } as const;
-  return inBase(base, async () => {
-    // The user has agreed to the head's cluster and commands, and not to those of an older plan.
-    const hasOwnCommand = own.setup.steps?.some(
-      ({ command }) =>
-        command && !plan.setup.steps?.some((one) => isDeepStrictEqual(one.command, command)),
-    );
-    if (hasOwnCommand) throw new UsageError('its plan has a command that this plan lacks');
-    if (own.setup.existing) throw new UsageError('its plan is about an existing set-up');
-    const { namespace } = provider.name === 'kubeconfig' ? provider : own.provider;
-    return run(withGuardsOf({ ...own, ...shared, provider: { ...provider, namespace } }, plan));
-  });
+  return withGuardsOf({ ...own, seed: plan.seed, keep: 'never', provider }, plan);
+}
+
+/** Calls `run` in the base's folder with the base's plan. */
+export async function withBasePlan<Result>(
+  context: Context,
+  run: (plan: Plan) => Promise<Result>,
+): Promise<Result> {
+  const plan = basePlan(context);
+  return inBase(context.base, () => run(plan));
+}
+
+/** A run beside another has a process of its own, so this one can stay in its folder. */
+export function runInBase(
+  { base, runs }: RunningContext,
+  head: RunHead,
+  plan: Plan,
+): Promise<Trial> {
+  return head.isBeside
+    ? runs.run({ ...head, cwd: resolve(base) }, plan)
+    : inBase(base, () => runs.run(head, plan));
 }

@@ -4,10 +4,12 @@ import { glob, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { filesSet } from '../../kube/helm/chart-values.ts';
 import type { Plan } from '../../model/plan.ts';
+import { planField } from '../../plan/fields.ts';
 import { isOutside, pathKind } from '../../platform/files.ts';
 import { commitOf } from '../base/base-checkout.ts';
 import type { ChangeContext } from '../context.ts';
 import { certificateFiles } from './setup-digest.ts';
+import { readWorkflows } from './workflow.ts';
 
 /** Why the two checkouts cannot be compared at all; null when they can. */
 export async function comparisonObstacle({
@@ -42,21 +44,33 @@ export async function doubtAbout({
   if (plan.setup.steps?.some(({ command }) => command !== undefined)) {
     return 'a command among the steps may read any file';
   }
-  const filesIn = (root: string) => workflowFiles(root, workflowInputs !== undefined);
-  const [ours, theirs] = [await filesIn('.'), await filesIn(base)];
-  const changed = [...ours.keys(), ...theirs.keys()].find(
-    (file) => ours.get(file) !== theirs.get(file),
+  const isAction = workflowInputs !== undefined;
+  const [ours, theirs] = [await readWorkflows('.', isAction), await readWorkflows(base, isAction)];
+  const changed = [...ours.reaching.keys(), ...theirs.reaching.keys()].find(
+    (file) => ours.reaching.get(file) !== theirs.reaching.get(file),
   );
   if (changed !== undefined) return `${changed} changes`;
   // An image may be tagged with the commit, and both sides are read with that input.
-  const texts = [...ours.values()].join('\n');
   const [computed] =
     Object.entries(workflowInputs ?? {}).find(([, lines]) =>
-      lines.some((line) => !texts.includes(line)),
+      lines.some((line) => !ours.text.includes(line)),
     ) ?? [];
   return computed === undefined
     ? null
     : `input ${computed} is not spelled out in the workflow, so it may differ for the base`;
+}
+
+/** Unlike a path, which each side reads from its own files, these flags give both sides one value. */
+const valueFlags = ['repo', 'chartVersion', 'set', 'setString', 'images'] as const;
+
+/** Why the change may reach a run of the base too, which then is no control; null without a reason. */
+export async function whyShared(context: ChangeContext): Promise<string | null> {
+  const { source, workflowInputs } = context;
+  // The Action's inputs are in the workflow, which is compared.
+  const id = !workflowInputs && valueFlags.find((one) => source.values[one] !== undefined);
+  return id
+    ? `a flag gives ${planField(id).path} to both sides; put it into the plan file`
+    : doubtAbout(context);
 }
 
 /** Why a set-up that seems new may be one that moved with its plan; null without a reason. */
@@ -81,22 +95,4 @@ function pathsOf({ setup }: Plan): readonly string[] {
     ...filesSet(source.setFile),
   ]);
   return [...ofSources, ...certificateFiles(setup)];
-}
-
-/** The texts of the running workflow, and of the workflows and actions that may lead to this step. */
-async function workflowFiles(
-  root: string,
-  isAction: boolean,
-): Promise<ReadonlyMap<string, string>> {
-  const running = /\.github\/workflows\/[^@]+/.exec(process.env.GITHUB_WORKFLOW_REF ?? '')?.[0];
-  const texts = new Map<string, string>();
-  const patterns = ['.github/{workflows,actions}/**/*.{yml,yaml}', '.gitlab-ci.yml'];
-  for await (const file of glob(patterns, { cwd: root })) {
-    if ((await pathKind(join(root, file))) !== 'file') continue;
-    const text = await readFile(join(root, file), 'utf8');
-    const matters =
-      (isAction && running === undefined) || file === running || /redis-(k8s-)?chaos/.test(text);
-    if (matters) texts.set(file, text);
-  }
-  return texts;
 }

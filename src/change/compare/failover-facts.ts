@@ -26,6 +26,8 @@ export interface FailoverFacts {
   readonly timers: { readonly timeoutMs: number; readonly predictedMs: number } | null;
   /** Null if no server reported its settings. */
   readonly brokenRules: readonly SettingFinding[] | null;
+  /** The rules that cannot apply, because the set-up lacks Sentinels or replicas. */
+  readonly idleRules: readonly string[];
   /** Whether a master writes its data to a claim. */
   readonly keepsData: boolean;
   /** By the id of each planned fault: what stayed wrong to its end, by kind. */
@@ -70,6 +72,12 @@ export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts 
     ),
     brokenRules:
       profiles.length > 0 ? broken.filter(({ id }) => failoverRuleIds.includes(id)) : null,
+    idleRules: [
+      ...(run.topologyName.startsWith('sentinel')
+        ? []
+        : ['no-write-fence', 'quorum-needs-every-sentinel']),
+      ...(profiles.every(({ master }) => master) ? ['masterauth-missing'] : []),
+    ],
     symptoms: new Map(run.faults.map((one) => [firstAttemptOf(one.id), lastingSymptoms(run, one)])),
     hasMissedReturn: aims.includes('missed'),
   };

@@ -8,6 +8,7 @@ import { describeError, UsageError } from '../../model/errors.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isReleaseFile } from '../../model/release-file.ts';
+import { planField } from '../../plan/fields.ts';
 import { emptySource, type PlanSource } from '../../plan/plan-source.ts';
 import { withGuardsOf } from '../../plan/resolve.ts';
 import { pathKind } from '../../platform/files.ts';
@@ -30,7 +31,7 @@ import { withoutDrawn } from './drawn-values.ts';
 import { refuseLostFiles } from './lost-files.ts';
 import { editedPrograms, renderEdits } from './render-edits.ts';
 import { type SetupDigest, setupDigest } from './setup-digest.ts';
-import { weakenedAssertions, weakenedFaults } from './weaker-plan.ts';
+import { sourceIds, weakenedFields } from './weaker-plan.ts';
 
 /** One rendering of a side. */
 type Reading = Side & SetupDigest;
@@ -124,10 +125,10 @@ export async function readChange(
     ...(edits && { edits }),
     routes: changedRoutes(head.source, old.source, plan.setup),
     newImages: newImagesBetween(before, now),
-    weakened: [
-      ...weakenedAssertions(old.plan.assert, plan.assert),
-      ...weakenedFaults(old.plan, plan),
-    ],
+    // A change of the source is tested, and the last two have warnings of their own.
+    weakened: weakenedFields(old.settings.values, head.settings.values)
+      .filter((id) => ![...sourceIds, 'acceptRegression', 'confine'].includes(id))
+      .map((id) => planField(id).path),
   };
   if (!differs('inputs') || !differs('effects')) {
     // A change that only turns the confinement off would repeat the base's own confined run.

@@ -125,7 +125,8 @@ function newlyBrokenRules(base: FailoverSide, head: FailoverSide): readonly Regr
   const old = base.facts.brokenRules?.map(({ id }) => id);
   if (!old) return [];
   const allowed = [
-    ...(head.assert.loss === 'any' ? lossRuleIds : []),
+    ...base.facts.idleRules,
+    ...(base.assert.loss === 'any' ? lossRuleIds : []),
     // A base that keeps no data has none to lose, whichever rule the change breaks.
     ...(base.facts.keepsData ? [] : ['persistence-off', 'data-not-persistent']),
   ];

@@ -1,52 +1,66 @@
-import { killsAsCrash } from '../../model/fault-step.ts';
-import type { AssertPlan, Plan } from '../../model/plan.ts';
-import { topologyOf } from '../../topology/catalogue.ts';
-import { faultListOf } from '../../topology/fault-list.ts';
-
-export const strictestFirst = ['strict', 'window', 'any'];
+/** Which changes of a plan may weaken its test. Any does, unless it is surely stricter. */
+import { isDeepStrictEqual } from 'node:util';
+import { planFieldIds } from '../../plan/fields.ts';
+import type { PlanFieldId, PlanValues } from '../../plan/plan-values.ts';
 
 export const unconfinedText =
   'this change weakens the plan: with provider.confine: false, the pods of later tests can reach production. Its own runs stay confined, as the base is. If the set-up needs the network, first merge a change that only turns the field off, which needs no run';
 
-/** How a pull request loosens the assertions by which it is judged, one clause each. */
-export function weakenedAssertions(old: AssertPlan, next: AssertPlan): readonly string[] {
-  const allowsMoreLoss = strictestFirst.indexOf(next.loss) > strictestFirst.indexOf(old.loss);
-  const [oldChannels, channels] = [old.subscribers ?? [], next.subscribers ?? []];
-  const checksFewer =
-    !oldChannels.includes('none') &&
-    (channels.includes('none') || oldChannels.some((one) => !channels.includes(one)));
-  return [
-    ...(allowsMoreLoss ? [`assert.loss goes from ${old.loss} to ${next.loss}`] : []),
-    ...raisedLimit('assert.outageBudget', old.outageBudgetMs, next.outageBudgetMs),
-    ...raisedLimit('assert.greenWithin', old.greenWithinMs, next.greenWithinMs),
-    ...((next.restoreLossMs ?? -1) > (old.restoreLossMs ?? -1)
-      ? [`assert.restoreLoss is ${old.restoreLossMs === undefined ? 'added' : 'raised'}`]
-      : []),
-    ...(next.mustFail ?? [])
-      .filter((id) => !old.mustFail?.includes(id))
-      .map((id) => `assert.mustFail adds ${id}`),
-    ...(old.blockRegressions && !next.blockRegressions
-      ? ['assert.blockRegressions is turned off, which counts only for later changes']
-      : []),
-    ...(checksFewer ? ['assert.subscribers drops a channel'] : []),
-  ];
+/** These say what is deployed. But production does not read the plan. */
+export const sourceIds: readonly PlanFieldId[] = [
+  'manifests',
+  'render',
+  'chart',
+  'repo',
+  'chartVersion',
+  'values',
+  'set',
+  'setString',
+  'setFile',
+];
+/** Plan fields that cannot weaken the test: how to reach the servers, and what to report where. */
+export const neutralIds: readonly PlanFieldId[] = [
+  'auth',
+  'authUser',
+  'sentinelAuth',
+  'tls',
+  'tlsClient',
+  'container',
+  'serverPort',
+  'assumes',
+  'apiVersion',
+  'reportDir',
+  'compress',
+  'keep',
+];
+
+export function weakenedFields(old: PlanValues, now: PlanValues): readonly PlanFieldId[] {
+  return planFieldIds
+    .filter((id) => !neutralIds.includes(id) && !isDeepStrictEqual(old[id], now[id]))
+    .filter((id) => !isStricter[id]?.(old, now));
 }
 
-export function weakenedFaults(old: Plan, next: Plan): readonly string[] {
-  const crashes = (plan: Plan) =>
-    faultListOf(plan, topologyOf('unknown'), []).steps.some(killsAsCrash);
-  if (!crashes(old) || crashes(next)) return [];
-  return [next.faults.crash === false ? 'faults.crash is turned off' : 'the crash no longer runs'];
-}
+const strictestFirst = ['strict', 'window', 'any'];
+const isWithin = (some: readonly unknown[] = [], all: readonly unknown[] = []): boolean =>
+  some.every((one) => all.some((other) => isDeepStrictEqual(one, other)));
 
-/** Only a run knows a default limit, so a limit that replaces it may be higher. */
-function raisedLimit(
-  path: string,
-  oldMs: number | null = null,
-  nextMs: number | null = null,
-): string[] {
-  if (oldMs === nextMs) return [];
-  if (oldMs === null) return [`${path} replaces the default`];
-  if (nextMs === null) return [`${path} is removed`];
-  return nextMs > oldMs ? [`${path} is raised`] : [];
-}
+const isStricter: Partial<Record<PlanFieldId, (old: PlanValues, now: PlanValues) => boolean>> = {
+  confine: (old, now) => now.confine !== false || old.confine === false,
+  // Beside chosen faults the field adds none, and lets a lone server lose more.
+  crash: (old, now) =>
+    now.crash
+      ? !(now.fault ?? now.steps ?? now.beside)
+      : now.crash !== false || old.crash === false,
+  loss: (old, now) =>
+    strictestFirst.indexOf(now.loss ?? 'window') <= strictestFirst.indexOf(old.loss ?? 'window'),
+  outageBudgetMs: (old, now) => Number(now.outageBudgetMs) < Number(old.outageBudgetMs),
+  greenWithinMs: (old, now) => Number(now.greenWithinMs) < Number(old.greenWithinMs),
+  restoreLossMs: (old, now) => (now.restoreLossMs ?? -1) < (old.restoreLossMs ?? -1),
+  failovers: (old, now) => Number(now.failovers) > Number(old.failovers),
+  repetitions: (old, now) => Number(now.repetitions) > Number(old.repetitions),
+  render: ({ render: old }, { render: now }) =>
+    old?.command === now?.command && isWithin(old?.watch, now?.watch),
+  probes: (old, now) => isWithin(old.probes, now.probes),
+  // A suite may infer the claim all, unless the claims are written.
+  claims: (old, now) => isWithin(old.claims ?? ['one-pod', 'all'], now.claims ?? ['one-pod']),
+};

@@ -2,9 +2,10 @@
 
 import { join, resolve } from 'node:path';
 import { moreFaultsAdvice } from '../../checker/flag-advice.ts';
+import { avoidingOldPods } from '../../fix/old-pods.ts';
 import { reviewRace } from '../../fix/race.ts';
 import { type RolloutReview, reviewFailedRollout } from '../../fix/rollout.ts';
-import { regressionRule } from '../../lint/rules/upgrade.ts';
+import { regressionRule, safeguardRule } from '../../lint/rules/upgrade.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
@@ -16,13 +17,12 @@ import { baseRun } from '../../stored/failed-run.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { openRuns, type RunsOptions, takenOverText, takeOver } from '../../trials/runs.ts';
 import { withSameFaults } from '../../trials/same-faults.ts';
-import { failuresOf, type RunPlan, type Trial, worstOf } from '../../trials/trial.ts';
+import { failuresOf, idsOf, type RunPlan, type Trial, worstOf } from '../../trials/trial.ts';
 import { withBasePlan } from '../base/base-run.ts';
 import type { RunningContext } from '../context.ts';
 import type { Note } from '../result.ts';
 import { factsOf, regressionsBetween } from '../steps/failover-step.ts';
 import type { LintedChange } from '../steps/lint-change.ts';
-import { idsOf } from '../steps/reviewed-report.ts';
 import { routesStep } from '../steps/routes-step.ts';
 import { baseRestart, planUpgrade, upgradeStep } from '../steps/upgrade-step.ts';
 import { compareFailures, faultsPassed, whichFailure } from './failures.ts';
@@ -148,7 +148,7 @@ async function rollOut(
 ): Promise<Outcome> {
   const { state } = context;
   const { from } = context.change;
-  const harm = linted.result.findings.find(({ blocks }) => blocks);
+  const harm = linted.result.findings.find(({ id, blocks }) => blocks && id !== safeguardRule.id);
   if (harm) return onInstall(`${harm.message}; ${needsMigration}`);
   if ('why' in from) {
     return from.level === 'notice'
@@ -164,7 +164,9 @@ async function rollOut(
   const { foundLogin } = fresh.report.plan.setup;
   const setup = { ...context.plan.setup, ...(foundLogin && { foundLogin }) };
   const upgrading = { ...context, plan: { ...context.plan, setup } };
-  const block = await upgradeStep(upgrading, from, fresh, linted);
+  const block = await upgradeStep({ ...upgrading, linted }, from, fresh, (ran, upgrade, options) =>
+    avoidingOldPods(ran, upgrade, { ...options, controlName: baseRestart }),
+  );
   const [run] = state.runs;
   if (run) found.runs.push({ name: 'upgrade', reportDir: run.reportDir, verdict: state.verdict });
   if (block && run && state.verdict === 'fail') {

@@ -3,12 +3,12 @@
 import { firstAttemptOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { failuresOf, type Trial } from '../../trials/trial.ts';
-import { isSameFailure } from '../compare/same-failure.ts';
+import { failuresIn, isSameFailure } from '../../trials/failures.ts';
+import type { Trial } from '../../trials/trial.ts';
 import type { CureFailure, CureResult } from './result.ts';
 
 export function compareFailures(before: Trial, after: Trial): readonly CureFailure[] {
-  const [old, now] = [failuresOf(before), failuresOf(after)];
+  const [old, now] = [failuresIn(before.report), failuresIn(after.report)];
   const entry = (
     { id, cause, headline, observed }: Finding,
     state: CureFailure['state'],
@@ -27,10 +27,12 @@ export function compareFailures(before: Trial, after: Trial): readonly CureFailu
     );
   };
   const all = [
-    ...now.map((one) => entry(one, old.some((other) => isSameFailure(other, one)) ? 'old' : 'new')),
+    ...now.map((one) =>
+      entry(one.finding, old.some((other) => isSameFailure(other, one)) ? 'old' : 'new'),
+    ),
     ...old
       .filter((one) => !now.some((other) => isSameFailure(one, other)))
-      .map((one) => entry(one, hasPassed(one) ? 'gone' : 'unchecked')),
+      .map((one) => entry(one.finding, hasPassed(one.finding) ? 'gone' : 'unchecked')),
   ];
   return [...new Map(all.map((one) => [[one.check, one.cause, one.state].join(), one])).values()];
 }

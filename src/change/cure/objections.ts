@@ -7,7 +7,7 @@ import { ignoreEntries } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { placeOf } from '../../kube/place.ts';
 import type { Origin } from '../../kube/resolved/origin.ts';
-import { isComparison, serverRules } from '../../lint/catalogue.ts';
+import { isComparison, needsBase, serverRules } from '../../lint/catalogue.ts';
 import { lintObjects } from '../../lint/findings.ts';
 import { comparisons } from '../../lint/proposals.ts';
 import { limitBelowMaxmemoryRule } from '../../lint/rules/capacity.ts';
@@ -48,8 +48,9 @@ export function objectionsToFiles(
   const edited = inventoryOf(head, selector);
   const safeguards = safeguardsOf(inventoryOf(base, selector));
   const lost = safeguards.filter((one) => !one.holdsIn(edited));
+  // A lost safeguard has its own objection, and data that must be moved needs a migration.
   const errors = findings.filter(
-    (one) => one.severity === 'error' && (isComparison(one) || !one.isInBase),
+    (one) => one.severity === 'error' && (isComparison(one) || !one.isInBase) && !needsBase(one.id),
   );
   if (lost.length + errors.length === 0) return suppressions(sides);
 

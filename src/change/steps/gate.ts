@@ -4,14 +4,12 @@ import { describeError, UsageError } from '../../model/errors.ts';
 import { isFailure } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import { afterDecided } from '../../report/decided.ts';
-import { failsOnlyInCrash } from '../../report/text/crash-text.ts';
 import { withStalledHost } from '../../report/text/host-text.ts';
 import { isInterrupted } from '../../run/run.ts';
 import type { Block, ChangeContext } from '../context.ts';
 import type { ChangeRun, UnblockingAdvice } from '../result.ts';
 
-const wayAfter: Readonly<Record<Verdict, string>> = {
-  fail: 'Apply the fix, because a waiver covers only the upgrade. Or state in the plan what you accept for good, as with assert.outageBudget, assert.mustFail or, for a cache, assert.loss.',
+const wayAfter: Readonly<Record<Exclude<Verdict, 'fail'>, string>> = {
   inconclusive:
     'An inconclusive run cannot be waived. Run the check again. If the result stays, follow the advice in the report.',
   pass: 'Fix what the warnings name, or set fail-on to error.',
@@ -19,7 +17,7 @@ const wayAfter: Readonly<Record<Verdict, string>> = {
 };
 
 export function blockAfter(verdict: Verdict, reason: string): Block {
-  return { reason, waysThrough: [{ text: wayAfter[verdict] }] };
+  return { reason, waysThrough: verdict === 'fail' ? [] : [{ text: wayAfter[verdict] }] };
 }
 
 export function isBlocking(verdict: Verdict, { failOnInconclusive }: ChangeContext): boolean {
@@ -38,25 +36,17 @@ function budgetAdvice({ stage, report }: ChangeRun): readonly UnblockingAdvice[]
   const needed = report.checks.filter(isFailure).flatMap((one) => one.neededBudgetMs ?? []);
   if (stage !== 'fresh-install' || needed.length === 0) return [];
   const seconds = Math.ceil(Math.max(...needed) / 1000);
-  const text = `An outage over its budget blocks even if the base has one too. To accept this one, set assert.outageBudget in the plan to ${seconds}s, or more to allow for variation.`;
-  return [{ text }];
-}
-
-/** The cure of an old loss may need a migration, for which an unrelated change cannot wait. */
-function crashAdvice({ report }: ChangeRun): readonly UnblockingAdvice[] {
-  if (report.verdict !== 'fail' || !failsOnlyInCrash(report)) return [];
-  const text =
-    'Only the crash fails. If the base fails it too, set faults.crash: false in the plan until that is cured. The warning about the weaker plan blocks nothing.';
+  const text = `To accept this outage for good, set assert.outageBudget in the plan to ${seconds}s, or more to allow for variation.`;
   return [{ text }];
 }
 
 /** A report that lacks its waived or old failures would seem to have decided more than the run did. */
 export function openingWithDecided(
   { report }: ChangeRun,
-  { notes }: ChangeContext['state'],
+  { notes, failures }: ChangeContext['state'],
   text: string,
 ): string {
-  return notes.some(({ isWaiver, isOldDefect }) => isWaiver || isOldDefect)
+  return failures.length > 0 || notes.some(({ isWaiver }) => isWaiver)
     ? text
     : afterDecided(report, text);
 }
@@ -93,7 +83,7 @@ export function gateRun(run: ChangeRun, failure: unknown, context: ChangeContext
     );
     return {
       ...block,
-      waysThrough: [...budgetAdvice(run), ...block.waysThrough, ...crashAdvice(run)],
+      waysThrough: [...block.waysThrough, ...budgetAdvice(run)],
     };
   }
   const ids = run.report.warnings?.map(({ id }) => id).join(', ');

@@ -1,27 +1,26 @@
 import { saidBy } from '../../checker/warnings/settings.ts';
 import type { IgnoreEntry } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
-import { isWorkload } from '../../kube/resolved/objects.ts';
 import { isComparison, isOfClient, isOfRelease } from '../../lint/catalogue.ts';
-import { failsOn } from '../../lint/gate.ts';
+import { failsOn, isNewError } from '../../lint/gate.ts';
 import { lintSource } from '../../lint/lint.ts';
 import { findingsOfBase } from '../../lint/old-errors.ts';
 import type { LintFinding, LintResult } from '../../lint/result.ts';
-import { safeguardRule } from '../../lint/rules/upgrade.ts';
 import { UsageError } from '../../model/errors.ts';
 import { allObjects } from '../../source/select/left-out.ts';
-import type { Source } from '../../source/source.ts';
-import type { Change } from '../change.ts';
+import type { Change, Side } from '../change.ts';
 import { unselectedChanges } from '../compare/second-redis.ts';
 import type { Block, ChangeContext, ChangeState } from '../context.ts';
-import type { ChangeLint } from '../result.ts';
-import { waiverLines } from './waiver-line.ts';
-import { entryOfRule, newWaivers } from './waivers.ts';
+import type { ChangeFinding, ChangeLint } from '../result.ts';
+import { predictingRules, waiverLines } from './waiver-line.ts';
+import { entriesOf, entriesOfPlan, entryOfRule, newWaivers } from './waivers.ts';
 
 export interface LintedChange {
   readonly result: ChangeLint;
-  /** The entries by which this change accepts failures of its upgrade. */
+  /** The entries by which this change accepts failures of its runs. */
   readonly waivers: readonly IgnoreEntry[];
+  /** The rules of which only the base has an error. */
+  readonly curedRules: readonly string[];
 }
 
 /**
@@ -50,7 +49,7 @@ export async function lintChange(
     ? await lintSource(head.forLint, old.forLint, signal)
     : await lintSource(head.forLint, null, signal).catch(skipped);
   if (whole === null) return null;
-  const result = old ? withoutExpired(whole, head.source, old.source, state) : whole;
+  const result = old ? withoutExpired(withPlanEntries(whole, head), head, old, state) : whole;
   const ofBase =
     old && whyRun !== null ? findingsOfBase(old.forLint.read, old.forLint.plan.setup.selector) : [];
   const alsoSaidBy: Readonly<Record<string, readonly string[]>> = saidBy;
@@ -66,9 +65,14 @@ export async function lintChange(
         ? one.isNew === false
         : ofBase.some(({ id, severity }) => id === one.id && severity === one.severity),
     }));
+  const remaining = [...result.findings, ...result.suppressed].map(({ id }) => id);
+  const cured = ofBase.filter(
+    ({ id, severity }) => severity === 'error' && !remaining.includes(id),
+  );
   return {
     result: { ...result, findings },
-    waivers: old ? announceWaivers(result, head.source, old.source, state) : [],
+    waivers: announceWaivers(result, head, old, state),
+    curedRules: [...new Set(cured.map(({ id }) => id))],
   };
 }
 
@@ -77,25 +81,36 @@ function isHarm(finding: LintFinding): boolean {
   return finding.severity === 'error' && isComparison(finding);
 }
 
+function withPlanEntries(result: LintResult, head: Side): LintResult {
+  const isNamed = ({ id }: LintFinding) => entriesOfPlan(head).some((one) => one.id === id);
+  return {
+    ...result,
+    findings: result.findings.filter((one) => !isNamed(one)),
+    suppressed: [...result.suppressed, ...result.findings.filter(isNamed)],
+  };
+}
+
 /** The suppression of a comparing rule ends with its merge. That of a client's rule is for good. */
 function withoutExpired(
   result: LintResult,
-  head: Source,
-  base: Source,
+  head: Side,
+  base: Side,
   state: ChangeState,
 ): LintResult {
   const stale = result.suppressed.filter(isComparison).filter((finding) => {
-    const holders = allObjects(head).filter(
+    const holders = allObjects(head.source).filter(
       (one) => !isOfRelease(finding) || objectName(one) === finding.fix.place.object,
     );
-    return !newWaivers(holders, allObjects(base), [finding.id]).some(({ id }) => id === finding.id);
+    return !newWaivers(entriesOf(head, holders), entriesOf(base), [finding.id]).some(
+      ({ id }) => id === finding.id,
+    );
   });
   const expired = stale.filter((one) => !isOfClient(one));
   for (const id of new Set(expired.map((one) => one.id)))
     state.warn('old waiver', `the base already has ${id}, so that entry no longer counts`);
   const renewed = newWaivers(
-    allObjects(head),
-    allObjects(base),
+    entriesOf(head),
+    entriesOf(base),
     stale.map(({ id }) => id),
   );
   for (const { id, message } of stale.filter(isOfClient).filter(isHarm)) {
@@ -111,57 +126,61 @@ function withoutExpired(
   };
 }
 
-/** Reviewers see each new waiver, also one that no run needs. Returns those for the upgrade. */
+/** Reviewers see each new waiver, also one that no run needs. Returns those for the runs. */
 function announceWaivers(
   { suppressed }: LintResult,
-  head: Source,
-  base: Source,
+  head: Side,
+  base: Side | null,
   state: ChangeState,
 ): readonly IgnoreEntry[] {
   const compared = suppressed.filter(isComparison);
   const rules = compared.map(({ id }) => id);
-  const waivers = newWaivers(allObjects(head), allObjects(base), rules);
+  const waivers = newWaivers(entriesOf(head), entriesOf(base), rules);
   for (const { id, reason } of waivers) {
     const found = compared.filter((one) => one.id === id).map(({ message }) => message);
     const entry = reason === null ? id : `${id} (${reason})`;
     const what = found.length > 0 ? `${entry}: ${found.join('; ')}` : `a failure of ${entry}`;
     state.warn('waiver', `this change accepts ${what}`, { isWaiver: true });
   }
-  const predicting = predictingRules(suppressed, head);
+  const predicting = predictingRules(suppressed, head.source);
   return waivers.filter(({ id }) => !rules.includes(id) || predicting.includes(id));
 }
 
-/** The comparing rules that can explain a failure of the upgrade. A workload that is left out never ran. */
-export function predictingRules(
-  findings: readonly LintFinding[],
-  { objects, leftOut = [] }: Source,
-): readonly string[] {
-  const deployed = objects.map(objectName);
-  const absent = leftOut
-    .filter(isWorkload)
-    .map(objectName)
-    .filter((name) => !deployed.includes(name));
-  return findings
-    .filter((one) => isComparison(one) && !absent.includes(one.fix.place.object))
-    .map(({ id }) => id)
-    .filter((id) => id !== safeguardRule.id);
+export function gateLint(linted: LintedChange, context: GateContext): Promise<Block | null> {
+  return gate(
+    linted.result.findings.filter(({ blocks }) => blocks),
+    linted,
+    context,
+  );
 }
 
-export async function gateLint(
-  { result }: LintedChange,
-  { head, base }: Change,
-  { failOn, state }: ChangeContext,
+/** A run that passes refutes a new error of lint. Beside an old failure, nothing does. */
+export function gateUnrefutedErrors(
+  linted: LintedChange,
+  context: GateContext,
 ): Promise<Block | null> {
-  const findings = result.findings.filter(({ blocks }) => blocks);
+  const errors = linted.result.findings.filter(isNewError);
+  for (const one of errors) Object.assign(one, { blocks: true });
+  return gate(errors, linted, context);
+}
+
+type GateContext = ChangeContext & { readonly change: Change };
+
+async function gate(
+  findings: readonly ChangeFinding[],
+  { result }: LintedChange,
+  { failOn, state, change: { head, base } }: GateContext,
+): Promise<Block | null> {
   if (findings.length === 0 || 'error' in head) return null;
   state.judged('fail');
-  const entries = findings.map((one) =>
-    entryOfRule(one.id, base && isComparison(one) ? allObjects(base.source) : []),
-  );
+  const entries = findings.map((one) => entryOfRule(one.id, isComparison(one) ? base : null));
+  const isBlamed = base !== null && findings.some((one) => isNewError(one) || isComparison(one));
+  const ofErrors = findings.some(isHarm)
+    ? 'lint finds that this change harms the running set-up'
+    : `lint has ${base ? 'new ' : ''}errors`;
   return {
-    reason: findings.some(isHarm)
-      ? 'lint finds that this change harms the running set-up'
-      : `fail-on is ${failOn}, and lint has ${failOn === 'error' ? 'errors' : 'findings'}`,
-    waysThrough: await waiverLines(entries, allObjects(head.source), { ...result, findings }),
+    reason: findings.some(isNewError) ? ofErrors : `fail-on is ${failOn}, and lint has findings`,
+    isBlamed,
+    waysThrough: await waiverLines(entries, head, { ...result, findings }, isBlamed),
   };
 }

@@ -46,7 +46,8 @@ export async function routesStep(context: RunningContext): Promise<Block | null>
     const text =
       'Correct the route. If the client does not need it, add this annotation to its workload.';
     const snippet = yaml(ignoreLine([{ id: finding.id, reason: reasonPlaceholder }]));
-    return { reason: 'a client loses its route to Redis', waysThrough: [{ text, snippet }] };
+    const reason = 'a client loses its route to Redis';
+    return { reason, isBlamed: true, waysThrough: [{ text, snippet }] };
   }
   if (isBlocking(verdict, context)) return blockAfter(verdict, `the ${stage} is inconclusive`);
   return failOn === 'warning' && warnings.length > 0

@@ -2,17 +2,16 @@
 
 import { upgradeFault } from '../../model/fault.ts';
 import { hasRoomForTwo } from '../../trials/runs.ts';
-import type { Trial } from '../../trials/trial.ts';
-import { earlyUpgrade } from '../../trials/upgrade-runs.ts';
+import { hasStarted } from '../../trials/trial.ts';
 import type { Change } from '../change.ts';
 import type { Block, RunningContext } from '../context.ts';
 import type { Difference } from '../result.ts';
+import type { ExperimentContext } from './experiment.ts';
 import { failoverStep } from './failover-step.ts';
-import { gateRun } from './gate.ts';
-import type { LintedChange } from './lint-change.ts';
-import { withoutOldDefects } from './old-defects.ts';
+import { installStep } from './install-step.ts';
+import { gateUnrefutedErrors, type LintedChange } from './lint-change.ts';
 import { routesStep } from './routes-step.ts';
-import { planUpgrade, upgradeStep } from './upgrade-step.ts';
+import { upgradeStep } from './upgrade-step.ts';
 
 export interface StepContext extends RunningContext<Change> {
   readonly linted: LintedChange | null;
@@ -21,74 +20,59 @@ export interface StepContext extends RunningContext<Change> {
 }
 
 /** Each step skips itself where the change gives it nothing to test. The first block ends the check. */
-export async function runSteps(context: StepContext): Promise<Block | null> {
-  for (const step of [testFreshInstall, compareFailovers, testRoutes]) {
+export async function runSteps(given: StepContext): Promise<Block | null> {
+  const { plan, jobs, signal, state, change } = given;
+  const mayShare = plan.keep === 'never' && change.base !== null && change.whyRun !== null;
+  const hasRoom = mayShare && (jobs ? jobs > 1 : await hasRoomForTwo(plan, signal));
+  const context = { ...given, hasRoom, steadyBlock: () => steadyBlock(given) };
+  // Unless a failure has had the base run, only the upgrade shows the base's failover.
+  for (const step of [testFreshInstall, steadyBlock, testRoutes, testUpgrade, steadyBlock]) {
     const block = await step(context);
     if (block) return block;
   }
-  // Unless an old defect has had the base run, only the upgrade shows the base's failover.
-  const ofUpgrade = await testUpgrade(context);
-  const worse = await compareFailovers(context);
-  const { state, change } = context;
   if (change.base && state.fresh && !state.failover && !isSameRedis(context)) {
     const text =
       "the handover, the grace period, the predicted outage and the servers' settings, because no fault was injected into the base";
     state.notes.push({ level: 'notice', title: 'not compared with the base', text });
   }
-  if (!ofUpgrade || !worse) return ofUpgrade ?? worse;
-  return {
-    reason: `${worse.reason}, and ${ofUpgrade.reason}`,
-    waysThrough: [...worse.waysThrough, ...ofUpgrade.waysThrough],
-  };
+  return null;
 }
 
-async function compareFailovers(context: StepContext): Promise<Block | null> {
-  const { change, linted, differences } = context;
+async function steadyBlock(context: StepContext): Promise<Block | null> {
+  const { change, linted, differences, state } = context;
   if (!change.base || !linted || isSameRedis(context)) return null;
-  return failoverStep({ ...context, change }, linted, differences);
+  const compared = { ...context, change };
+  const ofLint =
+    state.fresh?.report.verdict === 'fail' && (await gateUnrefutedErrors(linted, compared));
+  return ofLint || failoverStep(compared, linted, differences);
 }
 
-async function testFreshInstall(context: StepContext): Promise<Block | null> {
-  const { change, state, linted, hasNewRoutes } = context;
+async function testFreshInstall(context: StepContext & ExperimentContext): Promise<Block | null> {
+  const { change, state, hasNewRoutes } = context;
   if (change.whyRun === null) return null;
-  const fresh = await install(context);
-  state.fresh = fresh;
-  const { failure, reportDir } = fresh;
-  const objection = failure === null && context.objectTo?.(fresh);
-  const report =
-    change.base && linted
-      ? await withoutOldDefects({ ...context, change }, fresh, linted)
-      : fresh.report;
+  const block = await installStep(context);
   // A warning about certain clients may come from their new routes.
-  for (const { id, subjects } of report.warnings ?? [])
+  for (const { id, subjects } of state.fresh?.report.warnings ?? [])
     if (isSameRedis(context) && !(hasNewRoutes && subjects)) state.warningsOfBase.add(id);
-  const block = gateRun({ stage: 'fresh-install', reportDir, report }, failure, context);
-  return block ?? (objection ? { reason: objection, waysThrough: [] } : null);
-}
-
-async function install(context: StepContext): Promise<Trial> {
-  const { plan, runs, change, jobs, signal } = context;
-  const { from, newImages } = change;
-  const head = { name: 'fresh-install', purpose: 'the changed files', isMain: true, newImages };
-  if (!change.base || 'why' in from) return runs.run(head, plan);
-  const hasRoom = plan.keep === 'never' && (jobs ? jobs > 1 : await hasRoomForTwo(plan, signal));
-  // The upgrade is planned now, because rendering would stall the load of the fresh install.
-  const next = hasRoom ? earlyUpgrade(await planUpgrade({ ...context, change }, from)) : null;
-  return runs.runAhead(head, plan, next);
+  return block;
 }
 
 async function testRoutes(context: StepContext): Promise<Block | null> {
-  const { change, linted, hasNewRoutes } = context;
+  const { change, linted, hasNewRoutes, state } = context;
   if (!change.base || (change.whyRun !== null && !linted)) return null;
+  if (state.fresh && !hasStarted(state.fresh)) return null;
   return hasNewRoutes || !isSameRedis(context) ? routesStep({ ...context, change }) : null;
 }
 
-async function testUpgrade({ change, linted, ...context }: StepContext): Promise<Block | null> {
+async function testUpgrade(context: StepContext & ExperimentContext): Promise<Block | null> {
+  const { change, linted, state } = context;
   const { from } = change;
-  const { fresh } = context.state;
+  const { fresh } = state;
   if (!fresh) return null;
-  if ('why' in from) context.state.skipped(upgradeFault, from.why, from.level);
-  else if (change.base && linted) return upgradeStep({ ...context, change }, from, fresh, linted);
+  if ('why' in from) state.skipped(upgradeFault, from.why, from.level);
+  else if (state.baseFailsAt === 0 || !hasStarted(fresh))
+    state.skipped(upgradeFault, 'it needs two sides that become healthy');
+  else if (change.base && linted) return upgradeStep({ ...context, change, linted }, from, fresh);
   return null;
 }
 

@@ -6,36 +6,48 @@ import { freshInstall } from '../../checker/structure/fresh-install.ts';
 import { judgeOperator } from '../../checker/structure/operator-rollout.ts';
 import { warningsOf } from '../../checker/warnings/warnings.ts';
 import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
-import { upgradeFault } from '../../model/fault.ts';
+import { defaultFault, upgradeFault } from '../../model/fault.ts';
+import type { Plan } from '../../model/plan.ts';
 import { notTestedPrefix, type Report } from '../../model/report.ts';
 import { isRunRule } from '../../model/setting-rules.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import { isFailure } from '../../model/verdict/finding.ts';
 import { type PlannedUpgrade, upgradeFromBase } from '../../run/upgrade-from-base.ts';
-import { allObjects } from '../../source/select/left-out.ts';
 import { unreadSettings } from '../../source/upgrade/unread-settings.ts';
 import { readEvents, readEvidence } from '../../stored/stored-evidence.ts';
-import type { Trial } from '../../trials/trial.ts';
-import { runUpgrade } from '../../trials/upgrade-runs.ts';
-import type { BaseSetup, ComparedChange } from '../change.ts';
+import {
+  afterFailover,
+  reachedRollout,
+  stepsOfRollout,
+  withoutFailover,
+} from '../../trials/failover-first.ts';
+import { failuresIn, rolloutStep } from '../../trials/failures.ts';
+import { hasStarted, idsOf, type RunHead, type Trial } from '../../trials/trial.ts';
+import { runUpgrade, type Upgraded, type UpgradeOptions } from '../../trials/upgrade-runs.ts';
+import type { BaseSetup } from '../change.ts';
+import { blame } from '../compare/blame.ts';
+import { whyShared } from '../compare/doubts.ts';
 import { settingsOf } from '../compare/read-change.ts';
-import type { Block, RunningContext } from '../context.ts';
-import type { UnblockingAdvice } from '../result.ts';
+import type { Block, ChangeState, RunningContext } from '../context.ts';
+import { type Experiment, type ExperimentContext, judgeExperiment } from './experiment.ts';
 import { factsOf } from './failover-step.ts';
-import { gateRun } from './gate.ts';
-import { type LintedChange, predictingRules } from './lint-change.ts';
-import { findingsWithLossAllowed, idsOf, reviewed } from './reviewed-report.ts';
-import { waiverLines } from './waiver-line.ts';
-import { applyWaivers, entriesFor, type Ruling } from './waivers.ts';
+import type { LintedChange } from './lint-change.ts';
+import { findingsWithLossAllowed } from './reviewed-report.ts';
+import { applyWaivers, type Ruling } from './waivers.ts';
 
 export const baseRestart = 'base-restart';
 
-/** Runs the upgrade from the base, and judges it with the pull request's waivers. */
+type UpgradeContext = ExperimentContext & RunningContext & { readonly linted: LintedChange };
+
+/**
+ * Rolls the change out onto the base. The control is the base rolled onto itself.
+ * @param asCure for `fix --base`, whose rollout must pass: makes the runs that avoid the base's defects
+ */
 export async function upgradeStep(
-  context: RunningContext,
+  context: UpgradeContext,
   from: BaseSetup,
   fresh: Trial,
-  linted: LintedChange,
+  asCure?: (ran: Upgraded, upgrade: PlannedUpgrade, options: UpgradeOptions) => Promise<Upgraded>,
 ): Promise<Block | null> {
   const { state, runs, change } = context;
   const skip = (why: string): null => {
@@ -54,57 +66,119 @@ export async function upgradeStep(
     return null;
   }
 
-  const rulingOn = ({ report, reportDir }: Trial): Ruling =>
-    applyWaivers(report, {
-      waivers: linted.waivers,
-      oldFailures: state.oldFailures,
-      untestable: [...untestable, ...operatorGaps({ report, reportDir }).map(({ text }) => text)],
-      withLossAllowed: () => findingsWithLossAllowed(reportDir, report),
-    });
   const madeBefore = runs.trials.length;
-  const ran = await runUpgrade(upgrade, {
+  const options: UpgradeOptions = {
     fresh: fresh.report,
-    isAccepted: (one) => rulingOn(one).verdict === 'pass',
     freshInstall: freshInstall(readEvents(fresh.reportDir)),
-    names: { control: baseRestart },
+    hasFailedDeletion: state.failures.some(
+      ({ step, base }) => base.failed > 0 && step.startsWith(defaultFault),
+    ),
     async run(head, plan) {
       const trial = await runs.run(head, plan);
       state.factsOfBase ??= factsOf(trial);
-      return trial;
+      return { ...trial, reportDir: relative('.', trial.reportDir) };
     },
-  }).catch((error: unknown) => {
-    if (error instanceof UsageError && runs.trials.length === madeBefore)
-      return skip(error.message);
-    throw error;
-  });
+  };
+  const ran = await runUpgrade(upgrade, options)
+    .then((first) => asCure?.(first, upgrade, options) ?? first)
+    .catch((error: unknown) => {
+      if (error instanceof UsageError && runs.trials.length === madeBefore)
+        return skip(error.message);
+      throw error;
+    });
   if (ran === null) return null;
-  const reportDir = relative('.', ran.reportDir);
+  const { reportDir } = ran;
+  creditCures(hasStarted(ran) ? ran.ofFailover : ran, fresh, state);
   const defect = defectOfBase(from, ran.report, ran.failure);
   if (defect) return skip(`${defect}; see ${reportDir}`);
   if (ran.failure instanceof UnsuitableFaultError) {
     const { report, text } = stoppedRollout(ran.report);
-    if (report) return gateRun({ stage: 'upgrade', reportDir, report }, null, context);
-    return skip(`${ran.failure.message}${text}; see ${reportDir}`);
+    if (!report) return skip(`${ran.failure.message}${text}; see ${reportDir}`);
+    const why = 'the rollout could not be followed to its end';
+    return judgeRollout({ ...ran, report, failure: null }, upgrade, why, options, context);
   }
   for (const text of ran.warnings) state.warn('not held against the change', text);
   for (const line of gapsOfRun(from, ran.report)) state.notTested(line);
-  if (ran.failure !== null)
-    return gateRun({ stage: 'upgrade', reportDir, report: ran.report }, ran.failure, context);
-
-  const ruling = rulingOn(ran);
-  for (const { text, isSkip } of operatorGaps(ran)) {
-    if (isSkip && ruling.verdict === 'pass') return skip(`${text}; see ${reportDir}`);
+  for (const { text, isSkip } of ran.failure === null ? operatorGaps(ran) : []) {
+    if (isSkip && rulingOn(ran, upgrade, context).verdict === 'pass')
+      return skip(`${text}; see ${reportDir}`);
     state.notTested(text);
   }
-  const ofBase = warningsBeforeRollout(ran);
-  for (const id of ofBase) state.warningsOfBase.add(id);
-  // The fresh install has those of the base's warnings that the change keeps.
-  const warnings = ran.report.warnings?.filter(({ id }) => !ofBase.includes(id)) ?? [];
-  const report = { ...reviewed(ran.report, ruling, state, 'the upgrade'), warnings };
-  const block = gateRun({ stage: 'upgrade', reportDir, report }, null, context);
-  return block && ruling.verdict === 'fail'
-    ? { ...block, waysThrough: await waysAfter(ruling, linted, change) }
-    : block;
+  const ofOperator = upgrade.isByOperator
+    ? 'no restart repeats how an operator rolls its pods'
+    : null;
+  const whyNoControl = asCure
+    ? 'a cure must pass its rollout'
+    : (ofOperator ?? (await whyShared(context)));
+  return judgeRollout(ran, upgrade, whyNoControl, options, context);
+}
+
+async function judgeRollout(
+  first: Upgraded,
+  upgrade: PlannedUpgrade,
+  whyNoControl: string | null,
+  { run, freshInstall }: UpgradeOptions,
+  context: UpgradeContext,
+): Promise<Block | null> {
+  const { state } = context;
+  const { isAfterFailover } = first;
+  async function rollOut(head: RunHead, plan: Plan): Promise<Trial> {
+    const trial = await run(head, isAfterFailover ? afterFailover(plan) : plan);
+    const isReached = isAfterFailover ? reachedRollout(trial) : hasStarted(trial);
+    if (isReached || trial.report.verdict !== 'fail') return withoutFailover(trial);
+    return { ...trial, report: { ...trial.report, verdict: 'inconclusive', checks: [] } };
+  }
+  const restart: Experiment['again'] = (head) =>
+    rollOut({ ...head, purpose: 'the base rolled onto itself' }, upgrade.restart);
+  const { block, trial } = await judgeExperiment(
+    {
+      stage: 'upgrade',
+      first,
+      again: (head) =>
+        rollOut(
+          { ...head, purpose: 'the upgrade again', freshInstall },
+          { ...upgrade.plan, keep: 'never' },
+        ),
+      control: whyNoControl ?? restart,
+      controlName: baseRestart,
+      stepOf: stepsOfRollout(first),
+      rulingOn: (one) => rulingOn(one, upgrade, context),
+      warningsOf(one) {
+        const ofBase = warningsBeforeRollout(one);
+        for (const id of ofBase) state.warningsOfBase.add(id);
+        // The fresh install has those of the base's warnings that the change keeps.
+        return one.report.warnings?.filter(({ id }) => !ofBase.includes(id)) ?? [];
+      },
+    },
+    context,
+  );
+  const losesToo = state.failures.some(
+    (one) =>
+      one.step === rolloutStep &&
+      one.state === 'old' &&
+      checkTraits[one.check].aboutData === 'missing',
+  );
+  const endsWithPod = trial.report.warnings?.some(({ id }) => id === 'base-loses-data') ?? false;
+  state.losesOldWrites = upgrade.affectsServers && (losesToo || endsWithPod);
+  return block;
+}
+
+function rulingOn(trial: Trial, { hidden }: PlannedUpgrade, { linted }: UpgradeContext): Ruling {
+  const { report, reportDir } = trial;
+  return applyWaivers(report, {
+    waivers: linted.waivers,
+    untestable: [...(hidden?.undecided ?? []), ...operatorGaps(trial).map(({ text }) => text)],
+    withLossAllowed: () => findingsWithLossAllowed(reportDir, report),
+  });
+}
+
+/** A change that passes has had no run of the base, but its rollout may begin with one that fails. */
+function creditCures(ofBase: Trial | undefined, fresh: Trial, state: ChangeState): void {
+  if (!ofBase || fresh.report.verdict !== 'pass' || state.failures.length > 0) return;
+  if (hasStarted(ofBase) && !fresh.report.faults.some(({ name }) => name === defaultFault)) return;
+  const passed = { failures: [], open: [], isDecided: true };
+  const failures = failuresIn(ofBase.report).filter(({ rank }) => rank <= 1);
+  state.failures.push(...blame([passed], [{ ...passed, failures }]).compared);
 }
 
 /** @returns why there is no upgrade, instead */
@@ -202,19 +276,4 @@ function defectOfBase(
     ({ id, verdict }) => id === 'topology-formed' && verdict === 'fail',
   );
   return failure === null && neverFormed ? "the base's set-up does not become healthy" : null;
-}
-
-async function waysAfter(
-  { violations, unwaived }: Ruling,
-  linted: LintedChange,
-  { head, base }: ComparedChange,
-): Promise<readonly UnblockingAdvice[]> {
-  if (violations.length > 0) {
-    const text = `A consistency violation (${idsOf(violations)}) cannot be waived. Apply the fix that the report names, or split the change into steps that each pass.`;
-    return [{ text }];
-  }
-  const { result } = linted;
-  const rules = predictingRules([...result.findings, ...result.suppressed], head.source);
-  const entries = entriesFor(unwaived, rules, allObjects(base.source));
-  return waiverLines(entries, allObjects(head.source), result);
 }

@@ -11,24 +11,82 @@ import {
 import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
 import { annotationSpot } from '../../kube/place.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { isWorkload } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
-import { serverRules } from '../../lint/catalogue.ts';
+import { isComparison, serverRules } from '../../lint/catalogue.ts';
 import type { LintFinding, LintResult } from '../../lint/result.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { type Place, yaml } from '../../model/verdict/fix.ts';
 import { owningChart } from '../../patch/writers/values/names.ts';
 import { placeText } from '../../report/text/fix-text.ts';
-import type { UnblockingAdvice } from '../result.ts';
+import { allObjects } from '../../source/select/left-out.ts';
+import type { Source } from '../../source/source.ts';
+import { idsOf } from '../../trials/trial.ts';
+import type { Change, Side } from '../change.ts';
+import type { ChangeRun, UnblockingAdvice } from '../result.ts';
+import type { LintedChange } from './lint-change.ts';
+import { entriesFor, entriesOfPlan } from './waivers.ts';
 
-const opening = 'Fix the change. If you have prepared for it or accept its effect,';
+interface Blocking {
+  readonly findings: readonly Finding[];
+  readonly violations: readonly Finding[];
+  readonly stage: ChangeRun['stage'];
+  readonly isBlamed: boolean;
+}
+
+/** The way through for the failures of a run. */
+export async function waysAfter(
+  { findings, violations, stage, isBlamed }: Blocking,
+  {
+    change: { head, base },
+    linted,
+  }: { readonly change: Change; readonly linted: LintedChange | null },
+): Promise<readonly UnblockingAdvice[]> {
+  const unwaivable = idsOf(findings.filter((one) => violations.includes(one)));
+  if (unwaivable !== '' || 'error' in head || !linted) {
+    const why = unwaivable && `A consistency violation (${unwaivable}) cannot be waived. `;
+    return [
+      {
+        text: `${why}Apply the fix that the report names, or split the change into steps that each pass.`,
+      },
+    ];
+  }
+  const { result } = linted;
+  const rules =
+    stage === 'upgrade'
+      ? predictingRules([...result.findings, ...result.suppressed], head.source)
+      : [];
+  return waiverLines(entriesFor(findings, rules, base), head, result, isBlamed);
+}
+
+/** The comparing rules that can explain a failure of the upgrade. A workload that is left out never ran. */
+export function predictingRules(
+  findings: readonly LintFinding[],
+  { objects, leftOut = [] }: Source,
+): readonly string[] {
+  const deployed = objects.map(objectName);
+  const absent = leftOut
+    .filter(isWorkload)
+    .map(objectName)
+    .filter((name) => !deployed.includes(name));
+  return findings
+    .filter((one) => isComparison(one) && !absent.includes(one.fix.place.object))
+    .map(({ id }) => id);
+}
 
 /** A rule's entry goes on each object that its findings name, and a check's on the servers. */
 export async function waiverLines(
   entries: readonly IgnoreEntry[],
-  objects: readonly KubeObject[],
+  head: Side,
   { findings, suppressed, servers }: LintResult,
+  isBlamed: boolean,
 ): Promise<readonly UnblockingAdvice[]> {
+  const objects = allObjects(head.source);
+  const opening = isBlamed
+    ? 'Fix the change. If you have prepared for it or accept its effect,'
+    : 'Cure this, or accept it for this change. To accept it,';
   const named = (name: string | undefined) => objects.find((one) => objectName(one) === name);
   const ofServers = named(servers[0]?.workload) ?? objects.find(isCustomResource) ?? objects[0];
   const holdersOf = ({ id, fix }: LintFinding) => {
@@ -48,13 +106,17 @@ export async function waiverLines(
     return holders.flatMap((object) => (object ? { object, entry } : []));
   });
   const ways: UnblockingAdvice[] = [];
+  const forPlan: IgnoreEntry[] = [];
+  const lead = () => (ways.length === 0 ? opening : 'Also');
+  const withReason = (some: readonly IgnoreEntry[]) =>
+    some.some(({ reason }) => reason !== null)
+      ? `, with a new reason in place of ${reasonPlaceholder}`
+      : '';
   for (const [object, own] of Map.groupBy(placed, (one) => one.object)) {
     const added = own.map(({ entry }) => entry);
     const spot = await waiverLocationOf(object);
     if (spot === null) {
-      ways.push({
-        text: `Fix the change. No value of the chart was found that annotates ${objectName(object)}, and accepting the change takes this annotation there: ${ignoreLine(added)}`,
-      });
+      forPlan.push(...added);
       continue;
     }
     const { keys, path, place, note, where = place.object } = spot;
@@ -62,16 +124,16 @@ export async function waiverLines(
       ...keys.map((key) => `${key}:`),
       ignoreLine([...entriesAt(object, path), ...added]),
     ];
-    const reason = added.some((one) => one.reason !== null)
-      ? `, with a new reason in place of ${reasonPlaceholder}`
-      : '';
     ways.push({
-      text: `${ways.length === 0 ? opening : 'Also'} set this in ${where === place.object ? placeText(place) : where}${reason}.${note}`,
+      text: `${lead()} set this in ${where === place.object ? placeText(place) : where}${withReason(added)}.${note}`,
       snippet: yaml(...lines.map((line, depth) => `${'  '.repeat(depth)}${line}`)),
       place,
     });
   }
-  return ways;
+  if (forPlan.length === 0) return ways;
+  const text = `${lead()} set this in the plan file${withReason(forPlan)}. No value of the chart can carry the waiver.`;
+  const line = ignoreLine([...entriesOfPlan(head), ...forPlan], 'acceptRegression');
+  return [...ways, { text, snippet: yaml('assert:', `  ${line}`) }];
 }
 
 interface WaiverLocation {

@@ -1,19 +1,23 @@
-/** Which failures of the upgrade a pull request accepts. A waiver ends when the base has it too. */
+/** Which failures a pull request accepts. A waiver ends when the base has it too. */
 
 import type { CauseId } from '../../checker/causes/catalogue.ts';
 import { verdictWithout } from '../../checker/compose.ts';
 import { mayClear, reasonOf } from '../../checker/excuses.ts';
 import {
+  entriesIn,
   type IgnoreEntry,
   ignoreEntries,
   reasonPlaceholder,
 } from '../../kube/ignore-annotation.ts';
+import { lintRules } from '../../lint/catalogue.ts';
+import { regressionRule } from '../../lint/rules/upgrade.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Report } from '../../model/report.ts';
 import { type CheckId, checkIds, checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
-import { isOldDefect } from '../compare/same-failure.ts';
+import { allObjects } from '../../source/select/left-out.ts';
+import type { Side } from '../change.ts';
 
 const startsEmpty: readonly CauseId[] = [
   'empty-after-upgrade',
@@ -38,6 +42,7 @@ export const predictedCauses: Readonly<Record<string, readonly CauseId[]>> = {
   'password-changed-on-one-side': ['app-login-refused', 'workload-refused'],
   'takeover-overlaps': [],
   'data-safeguard-removed': [],
+  'last-copy-removed': [],
   'claim-missing': [],
   'limit-below-maxmemory': [],
   'claim-takeover-unchecked': [],
@@ -46,18 +51,36 @@ export const predictedCauses: Readonly<Record<string, readonly CauseId[]>> = {
   'values-of-removed-subchart': [],
 };
 
+/** The entries in a side's plan, for a chart that cannot carry them. Any other text is a reason. */
+export function entriesOfPlan({ plan }: Side): readonly IgnoreEntry[] {
+  const text = plan.assert.acceptRegression ?? '';
+  const known = [...checkIds, ...lintRules.map(({ id }) => id)];
+  const entries = entriesIn(text);
+  const all = entries.every(({ id }) => known.includes(id))
+    ? entries
+    : [{ id: regressionRule.id, reason: text }];
+  return all.filter(({ reason }) => reason !== reasonPlaceholder);
+}
+
+/** @param objects those whose annotations count; by default all */
+export function entriesOf(
+  side: Side | null,
+  objects?: readonly KubeObject[],
+): readonly IgnoreEntry[] {
+  if (side === null) return [];
+  return [...(objects ?? allObjects(side.source)).flatMap(ignoreEntries), ...entriesOfPlan(side)];
+}
+
 /**
  * The entries that the base lacks: checks with a reason, and rules that found something. An entry
  * that only moves to another object, or loses its reason, is not new.
  */
 export function newWaivers(
-  head: readonly KubeObject[],
-  base: readonly KubeObject[],
+  head: readonly IgnoreEntry[],
+  old: readonly IgnoreEntry[],
   suppressedRules: readonly string[],
 ): readonly IgnoreEntry[] {
-  const old = base.flatMap(ignoreEntries);
   const waivers = head
-    .flatMap(ignoreEntries)
     .filter(({ id, reason }) =>
       checkIds.some((check) => check === id) ? reason !== null : suppressedRules.includes(id),
     )
@@ -82,7 +105,7 @@ function covers(id: string, failure: Finding): boolean {
 export function entriesFor(
   failures: readonly Finding[],
   foundRules: readonly string[],
-  base: readonly KubeObject[],
+  base: Side | null,
 ): readonly IgnoreEntry[] {
   const ids = failures.map((one) => foundRules.find((id) => covers(id, one)) ?? waivedAs(one));
   return [...new Set(ids)].map((id) =>
@@ -91,12 +114,12 @@ export function entriesFor(
 }
 
 /** Only a reason tells the entry from one that the base has. */
-export function entryOfRule(id: string, base: readonly KubeObject[]): IgnoreEntry {
-  const isUsed = base.flatMap(ignoreEntries).some((one) => one.id === id);
+export function entryOfRule(id: string, base: Side | null): IgnoreEntry {
+  const isUsed = entriesOf(base).some((one) => one.id === id);
   return { id, reason: isUsed ? reasonPlaceholder : null };
 }
 
-/** The upgrade as the pull request's check judges it. Its report stays as the run wrote it. */
+/** A run as the pull request's check judges it. Its report stays as the run wrote it. */
 export interface Ruling {
   readonly verdict: Verdict;
   readonly waived: readonly Finding[];
@@ -110,8 +133,6 @@ export interface Ruling {
 
 export interface WaiverContext {
   readonly waivers: readonly IgnoreEntry[];
-  /** The base's own failures, which count like a waiver of the same. */
-  readonly oldFailures?: readonly Finding[];
   /** The changes that the run could not make, in the words of `upgrade-accepted`. */
   readonly untestable: readonly string[];
   /** The findings of the same evidence under `--loss any`, which tells loss from wrong data. */
@@ -123,11 +144,7 @@ export function applyWaivers(report: Report, context: WaiverContext): Ruling {
   const failures = deciding.filter(({ verdict }) => verdict === 'fail');
   const violations = violationsAmong(failures, context);
   const waivable = failures.filter((one) => !violations.includes(one));
-  const waived = waivable.filter(
-    (one) =>
-      isOldDefect(context.oldFailures ?? [], one) ||
-      context.waivers.some(({ id }) => covers(id, one)),
-  );
+  const waived = waivable.filter((one) => context.waivers.some(({ id }) => covers(id, one)));
   const unwaived = waivable.filter((one) => !waived.includes(one));
 
   const open = deciding.filter(({ verdict }) => verdict === 'inconclusive');

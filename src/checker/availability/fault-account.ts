@@ -1,5 +1,11 @@
 import { traitsOf } from '../../fault/catalogue.ts';
-import { type FaultRecord, type FaultTarget, masteredShard } from '../../model/fault.ts';
+import {
+  type FaultRecord,
+  type FaultTarget,
+  masteredShard,
+  restartFault,
+  upgradeFault,
+} from '../../model/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { applies } from '../expectations.ts';
@@ -35,6 +41,7 @@ import { withPersistentErrors } from './outage/persistent-errors.ts';
 import { neverServedAgain } from './outage/served-again.ts';
 import { predictionOf, promotionFinding } from './promotion.ts';
 import { modeOf } from './recovery-mode.ts';
+import { secondMasters } from './second-masters.ts';
 import { withStaleReplicas } from './stale-replicas.ts';
 import { isHandoverOf, isMissed, type Moments, momentsOf, timelineOf } from './timeline.ts';
 import { withEarlyRestart } from './tolerated.ts';
@@ -189,6 +196,9 @@ function recordOf(
   const mode = modeOf(run, fault, of, effects, tookCanaries);
   const returned = masterReturn(run, fault, target, moments);
   const upgrades = ofKind(run.events, 'rollout').filter(({ faultId }) => faultId === fault.id);
+  const isRaceOpen =
+    [upgradeFault, restartFault].some((name) => name === fault.name) &&
+    secondMasters(run, fault).some(({ pod }) => pod === target.pod);
   const isRemoved =
     upgrades[0]?.refusal === null && upgrades[0].resize.removed.includes(target.pod);
   return {
@@ -204,6 +214,7 @@ function recordOf(
     ...(missedHandover(run, fault, target) && { missedHandover: true }),
     ...(fault.traits?.joint && { joint: true }),
     ...(returned && { return: returned }),
+    ...(isRaceOpen && { isRaceOpen }),
     timeline: timelineOf(moments),
     ...(target === fault.targets[0] && doseFigures(run, fault)),
     predictedMs: target.role === 'master' ? predictionOf(run, fault) : null,

@@ -111,10 +111,8 @@ export async function completePlan(
   signal: AbortSignal,
 ): Promise<CompletedPlan> {
   let draft: Draft = {
-    values: { ...source, onlyRedis: true, blockRegressions: true },
+    values: { ...source, onlyRedis: true },
     comments: {
-      blockRegressions:
-        'A pull request that makes the failover worse is blocked, unless it has a waiver.',
       onlyRedis: 'Deploys Redis and what it depends on; setup.include brings other objects back.',
       ...(source.set && { set: 'Switches on Redis, which the chart leaves off by default.' }),
     },

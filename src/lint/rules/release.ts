@@ -7,6 +7,7 @@ import { isCustomResource } from '../../kube/scope.ts';
 import { allObjects, destructiveWorkloads, indexWhole } from '../../source/select/left-out.ts';
 import { isBatch } from '../../source/select/object-facts.ts';
 import { podTexts } from '../../source/select/pod-texts.ts';
+import { hasDataVolume } from '../../source/server/persistence.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
 import { refusedUpdates } from '../../source/upgrade/refused-updates.ts';
 import {
@@ -81,6 +82,34 @@ function claimsLeftBehind(release: LintedRelease, previous: LintedRelease): Rele
       message: `${name} of the release before has its data on claim ${unmounted(server).join(' or ')}${namespace ? ` in namespace ${namespace}` : ''}, which this release does not mount${fate}`,
     };
   });
+}
+
+export const lastCopyRuleId = 'last-copy-removed';
+
+/** Data that only pods hold lasts while one of them hands it to the next, within one workload. */
+function removedLastCopy(release: LintedRelease, previous: LintedRelease): ReleaseProblem[] {
+  const masters = previous.servers.filter(
+    (one) => one.kind === 'data' && one.replicas !== 0 && !isOnlyReplica(one),
+  );
+  const areNear = namespaceMatcher(release, previous);
+  const outlives = (old: Subject): boolean =>
+    (hasDataVolume(old) && persists(old) !== false) ||
+    allObjects(release).some(
+      (one) => objectName(one) === objectName(old.workload) && areNear(one, old.workload),
+    );
+  const [old] = masters;
+  const object =
+    release.servers.find(({ kind }) => kind === 'data')?.workload ??
+    release.objects.find(isCustomResource);
+  if (!old || !object || masters.some(outlives)) return [];
+  return [
+    {
+      origin: { object, path: ['metadata', 'name'] },
+      // Any restart of a lone pod loses as much.
+      severity: old.namespace.onlyServer ? 'warning' : 'error',
+      message: `${objectName(old.workload)} of the base keeps its data only in its pods, and this change removes it, so the data ends with them`,
+    },
+  ];
 }
 
 const movesFiles = /\b(mv|cp|ln|rsync)\b/;
@@ -199,6 +228,21 @@ export const releaseRules: readonly ReleaseRule[] = [
     confirm: 'kubectl get persistentvolumeclaims',
     of: 'release',
     check: claimsLeftBehind,
+  },
+  {
+    id: lastCopyRuleId,
+    description:
+      'with --base, a change renames or moves the workload whose pods hold the only copy of the data',
+    severity: {
+      errorWhen: 'the server has replicas or peers, so that its data survives a rollout today',
+    },
+    fix: {
+      summary:
+        'Keep the name and the namespace of the workload; if you migrate the data or do not need it, suppress this rule',
+    },
+    confirm: 'kubectl get statefulsets,deployments',
+    of: 'release',
+    check: removedLastCopy,
   },
   {
     id: 'destructive-command-added',

@@ -134,8 +134,8 @@ const movesSlots = /\b(reshard|rebalance|setslot|migrateslots)\b/i;
 export const safeguardRule: LintRule = {
   id: 'data-safeguard-removed',
   description: "with --base, a change removes a server's persistence, its claim or its write fence",
-  severity: 'warning',
-  fix: { summary: 'Keep the safeguard; for a cache, set assert.loss to any in the plan' },
+  severity: 'error',
+  fix: { summary: 'Keep the safeguard; for a cache, first merge assert.loss: any into the plan' },
   confirm: '--fault upgrade',
   of: 'data',
   check(server, previous) {
@@ -153,7 +153,7 @@ export const safeguardRule: LintRule = {
 export const regressionRule = {
   id: 'failover-regressed',
   severity: {
-    errorWhen: 'the plan has assert.blockRegressions, and noise cannot explain the difference',
+    errorWhen: 'noise cannot explain the difference',
   },
   description: 'with run --base, the change makes a failover worse than it is in the base',
   fix: { summary: 'Undo that part of the change, or accept its effect with a waiver' },

@@ -129,6 +129,7 @@ export const fault = object('One victim of one fault', {
       },
     ),
   ),
+  isRaceOpen: optional(flag('In a rollout: the server came back as a second master')),
   missed: optional(
     flag(
       'The fault did not hit this target, as when a rollout stops before it. Its mode does not apply',

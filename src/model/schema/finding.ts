@@ -56,6 +56,13 @@ export const finding = object('What one check found', {
     ),
   ),
   faultId: optional(text('The fault that the check is about; left out for the whole run')),
+  faultIds: optional(
+    list(
+      text('Its id'),
+      "For a failed check of the whole run's data: the faults that caused it, or else those that may have",
+    ),
+  ),
+  isTemporary: optional(flag('For a failure of single-master: the second master did not stay')),
   client: optional(text('The id of the client library that the check is about')),
   probe: optional(text('The name of the probe that the check is about')),
   subjects: optional(

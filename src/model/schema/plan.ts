@@ -321,7 +321,9 @@ export const plan = object('The plan as carried out', {
     projectToBytes: optional(count('Size of the data to project the measured rates to, bytes')),
     loss: oneOf(['strict', 'window', 'any'], 'Which acknowledged writes may be lost'),
     restoreLossMs: optional(number('Most that a restore may lose of the latest writes, ms')),
-    blockRegressions: optional(flag('Whether the required check blocks a worse failover')),
+    blockRegressions: optional(
+      flag('Only in reports of 1.8.0: whether its required check blocked a worse failover'),
+    ),
     acceptRegression: optional(text('Why one change may make the failover worse')),
     mustFail: optional(list(oneOf(checkIds, 'Check'), 'Checks that must fail for the run to pass')),
   }),

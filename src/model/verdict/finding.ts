@@ -42,6 +42,8 @@ export interface Finding extends TypeOf<typeof finding> {
   readonly missingEvidence?: string;
   /** What the check noticed on the side. Reports list these as warnings, not here. */
   readonly risks?: readonly Risk[];
+  /** An open race that the required check counts as this failure. In no stored report. */
+  readonly isRace?: true;
   /** What the check left out. Reports list these under `notJudged`, not here. */
   readonly exemptions?: readonly Exemption[];
 }

@@ -42,7 +42,7 @@ interface Campaign {
 /**
  * Injects the plan's faults one after the other: as many as it asks for, or until its time is over.
  * The campaign ends at the first contradiction, unless the plan says to go on, and when no target
- * is left. The default faults with a crash end at any failure. What was seen
+ * is left. The default faults with a crash, and the upgrade from a base, end at any failure. What was seen
  * until then is judged.
  */
 export async function campaign(
@@ -72,7 +72,7 @@ export async function campaign(
     if (await leaveOutRemaining(context, number - 1, list())) return;
     const violation = number > 1 ? await endingViolation() : null;
     if (violation !== null) return end(context, `no more faults after ${number - 1}: ${violation}`);
-    if (number > 1 && hasCrash && !keepsGoing && (await hasFailed?.()))
+    if (number > 1 && (hasCrash || faults.fromBase) && !keepsGoing && (await hasFailed?.()))
       return end(context, `no more faults after ${number - 1}: a check has failed`);
     await pause(context, number);
     try {

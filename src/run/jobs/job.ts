@@ -16,6 +16,8 @@ export interface Order
   readonly plan: Plan;
   /** Whether a failed run writes fix.patch. */
   readonly writesPatch: boolean;
+  /** The working folder of a job in a process of its own; left out: the command's. */
+  readonly cwd?: string;
 }
 
 /** The caller's hooks for following a run's progress and for aborting the run. */
@@ -63,7 +65,7 @@ export function openLocalJob(
 ): Job {
   const shared = shareProvider(id, undo);
   return {
-    async run({ plan, writesPatch, ...order }, { launch: start = launch, ...watchers }) {
+    async run({ plan, writesPatch, cwd: _, ...order }, { launch: start = launch, ...watchers }) {
       const createdBeforeMs = shared.creationMs();
       const { report, failure, reported } = await start(plan, {
         ...order,

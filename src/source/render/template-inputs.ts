@@ -5,6 +5,7 @@ import type { FileTexts } from '../../kube/helm/chart-files.ts';
 import { chartOriginOf } from '../../kube/manifest-source.ts';
 import { asMap, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { leavesOf } from '../gitops/values.ts';
 import { textsIn } from '../select/object-facts.ts';
 
 /** A named template or a file whose name is computed may be any. */
@@ -83,13 +84,8 @@ export function hiddenInputsOf(
   const root = /^(charts\/[^/]+\/)*/.exec(path)?.[0] ?? '';
   const read = readers.get(root) ?? readerIn(chart, root);
   readers.set(root, read);
-  // The values that are at hand lack a subchart's defaults.
-  const defaults = [...files].flatMap(([name, text]) => {
-    const folder = /^(.+\/)values\.yaml$/.exec(name)?.[1];
-    return folder && root.startsWith(folder) ? text : [];
-  });
   const reachedFrom = (first: string): string[] => {
-    const texts = new Set([first, ...defaults]);
+    const texts = new Set([first]);
     for (const text of texts) for (const named of read(text).texts) texts.add(named);
     return [...texts];
   };
@@ -111,7 +107,7 @@ export function hiddenInputsOf(
 }
 
 function readerIn(chart: Chart, root: string): (text: string) => Named {
-  const ownValues = valuesIn(chart, root);
+  const ownValues = [...valuesIn(chart, root), ...defaultsIn(chart, root)];
   // A large chart has thousands of values, and names hundreds of paths.
   const entries = ownValues.flatMap((value) => {
     const { seenAs } = value;
@@ -168,6 +164,19 @@ interface ScopedValue {
   /** Its path below `.Values`, between dots; null where that is not known. */
   readonly seenAs: string | null;
   readonly value: unknown;
+}
+
+/** The values that are at hand lack the defaults of a subchart, and those of a subchart around it. */
+function defaultsIn({ files }: Chart, root: string): readonly ScopedValue[] {
+  return [...files].flatMap(([file, text]) => {
+    const folder = /^(.+\/)values\.yaml$/.exec(file)?.[1];
+    if (!folder || !root.startsWith(folder)) return [];
+    return leavesOf(parseDocument(text, { uniqueKeys: false }).toJS()).map(([path, value]) => ({
+      name: `${file}:${path.join('.')}`,
+      seenAs: folder === root ? `.${path.join('.')}.` : null,
+      value,
+    }));
+  });
 }
 
 /** A subchart sees the global values, and those under its name or an alias. */

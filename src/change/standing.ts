@@ -1,0 +1,94 @@
+/** How the change stands against its base, for the first line and its notes. Pure. */
+
+import type { ChangeResult, ComparedFailure, Comparison, Note } from './result.ts';
+
+type State = ComparedFailure['state'];
+type Found = Pick<ChangeResult, 'failures' | 'curedRules' | 'notes' | 'verdict' | 'blocks'>;
+
+const inState = ({ failures }: Pick<Found, 'failures'>, ...states: State[]) =>
+  failures.filter(({ state }) => states.includes(state));
+
+/** @returns null if the check ended without an answer */
+export function comparisonOf(found: Found, isBlamed: boolean): Comparison | null {
+  const passes = found.verdict === 'pass' && !found.blocks;
+  if (isBlamed || (passes && found.notes.some(({ isWaiver }) => isWaiver))) return 'worse';
+  if (inState(found, 'unproven').length > 0) return 'not-shown';
+  if (!passes) return null;
+  if (inState(found, 'cured').length + found.curedRules.length > 0) return 'better';
+  return inState(found, 'unreached').length > 0 ? 'not-shown' : 'same';
+}
+
+const checksOf = (failures: readonly ComparedFailure[]): string =>
+  [...new Set(failures.map(({ check }) => check))].join(', ');
+
+/** Failures of one step with the same counts, each group in a clause. */
+export function countedTexts(failures: readonly ComparedFailure[]): readonly string[] {
+  const groups = Map.groupBy(failures, ({ step, change, base }) => {
+    const ofBase = base.runs > 0 ? `, ${base.failed} of ${base.runs} of the base` : '';
+    return `${step} (${change.failed} of ${change.runs} runs with the change${ofBase})`;
+  });
+  return [...groups].map(([counts, same]) => `${checksOf(same)} in ${counts}`);
+}
+
+/** The first line after the verdict. */
+export function headlineOf(result: ChangeResult): string {
+  const { comparison, reason, curedRules, changed, losesOldWrites } = result;
+  const first = (...states: State[]) => countedTexts(inState(result, ...states))[0];
+  const withDetail = (words: string, detail: string | undefined, link = ': ') =>
+    detail ? `${words}${link}${detail}` : words;
+  const standings = {
+    better: withDetail(
+      'better than the base',
+      first('cured') ?? curedRules.join(', '),
+      ': it cures ',
+    ),
+    same: 'the same as the base',
+    worse: withDetail('worse than the base', first('new'), ': it fails '),
+    'not-shown': withDetail(
+      "a failure was not shown to be this change's",
+      first('unproven', 'unreached'),
+    ),
+  };
+  const standing = comparison && (changed || comparison !== 'same') ? standings[comparison] : null;
+  const loss = losesOldWrites && 'deploying it can lose writes through the old pods';
+  return [standing, loss, reason].filter(Boolean).join('; ');
+}
+
+/** What a reader must know of the failures that block nothing. */
+export function notesOnFailures(
+  failures: readonly ComparedFailure[],
+  blocks: boolean,
+): readonly Note[] {
+  const note = (
+    state: State,
+    title: string,
+    text: (counts: string) => string,
+    more = {},
+  ): Note[] => {
+    const some = inState({ failures }, state);
+    const causes = [...new Set(some.flatMap(({ cause }) => cause ?? []))].join(', ');
+    const whole = `${text(countedTexts(some).join('; '))}${causes && `. Cause: ${causes}`}`;
+    return some.length === 0 ? [] : [{ level: 'warning', title, text: whole, ...more }];
+  };
+  const ofBase = { isOldDefect: true, isGap: true };
+  return [
+    ...note(
+      'old',
+      'old defect',
+      (counts) => `the base fails these checks, so they cannot get worse: ${counts}`,
+      ofBase,
+    ),
+    ...note(
+      'unreached',
+      'old defect',
+      (counts) => `the base fails before it can show ${counts}`,
+      ofBase,
+    ),
+    ...(blocks
+      ? []
+      : note('unproven', 'not repeated', (counts) => `too few runs fail ${counts}`, {
+          isGap: true,
+        })),
+    ...note('cured', 'cured', (counts) => counts, { level: 'notice' }),
+  ];
+}

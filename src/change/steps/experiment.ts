@@ -1,0 +1,190 @@
+/** Makes the runs that the rule asks for, and gates the change by its decision. */
+
+import { reasonsOf } from '../../checker/compose.ts';
+import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
+import type { Report } from '../../model/report.ts';
+import { type Finding, isStalled } from '../../model/verdict/finding.ts';
+import { failuresIn, type StepOf, withOpenRaces } from '../../trials/failures.ts';
+import type { RunHead, Trial } from '../../trials/trial.ts';
+import type { Change } from '../change.ts';
+import { blame, type Decision, failedAt, type Outcome, type Side } from '../compare/blame.ts';
+import type { Block, RunningContext } from '../context.ts';
+import type { ChangeRun } from '../result.ts';
+import { blockAfter, gateRun, isBlocking } from './gate.ts';
+import type { LintedChange } from './lint-change.ts';
+import { reviewed } from './reviewed-report.ts';
+import { waysAfter } from './waiver-line.ts';
+import type { Ruling } from './waivers.ts';
+
+type Run = (head: Pick<RunHead, 'name' | 'isBeside'>) => Promise<Trial>;
+
+/** One deployment of the change, with the means to repeat it and to make its control. */
+export interface Experiment {
+  readonly stage: ChangeRun['stage'];
+  readonly first: Trial;
+  readonly again: Run;
+  /** A run of the base; or why it would show nothing. */
+  readonly control: Run | string;
+  readonly controlName: string;
+  readonly stepOf: StepOf;
+  rulingOn(trial: Trial): Ruling;
+  /** The warnings of a run that are news. */
+  warningsOf(trial: Trial): Report['warnings'];
+}
+
+export interface ExperimentContext extends RunningContext<Change> {
+  readonly linted: LintedChange | null;
+  /** Whether two runs may go side by side. */
+  readonly hasRoom?: boolean;
+  /** Asked before each repeat, because a steady fact needs none. */
+  readonly steadyBlock?: () => Promise<Block | null>;
+}
+
+interface Sample extends Outcome {
+  readonly trial: Trial;
+  readonly ruling: Ruling;
+}
+
+export interface Judged {
+  readonly block: Block | null;
+  /** The run of the change that shows the verdict. */
+  readonly trial: Trial;
+  /** The least rank that no run of the base got past. */
+  readonly baseFailsAt: number;
+}
+
+export async function judgeExperiment(
+  experiment: Experiment,
+  context: ExperimentContext,
+): Promise<Judged> {
+  const { stage, first, stepOf } = experiment;
+  const { state } = context;
+  const samples: Record<Side, Sample[]> = { change: [], base: [] };
+  let { control } = experiment;
+  const gate = ({ reportDir, failure }: Trial, report: Report) =>
+    gateRun({ stage, reportDir, report }, failure, context);
+
+  function add(side: Side, given: Trial): void {
+    const hasVerdict = given.failure === null && given.report.verdict !== 'error';
+    const seesRaces = hasVerdict && typeof control !== 'string';
+    const trial = seesRaces ? { ...given, report: withOpenRaces(given.report, stepOf) } : given;
+    const ruling = experiment.rulingOn(trial);
+    // The change's waivers say nothing of the base.
+    const { verdict, checks } =
+      side === 'base' ? trial.report : withoutWaived(trial.report, ruling);
+    const open = checks.filter((one) => one.verdict === 'inconclusive' && !one.expectedRed);
+    samples[side].push({
+      trial,
+      ruling,
+      failures: hasVerdict ? failuresIn({ ...trial.report, checks }, stepOf) : [],
+      open: open.map(({ id }) => id),
+      isDecided: hasVerdict && verdict !== 'inconclusive' && !open.some(isStalled),
+      isRepeat: trial.report.environment.secondRun !== undefined,
+    });
+  }
+
+  async function runOnce(side: Side, number: number, isBeside: boolean): Promise<Trial | null> {
+    const own = side === 'base' ? experiment.controlName : first.name;
+    const head = { name: number === 1 ? own : `${own}-${number}`, isBeside };
+    if (side === 'change') return experiment.again(head);
+    if (typeof control === 'string') return null;
+    const trial = await control(head).catch((failure: unknown) => ({ failure, report: null }));
+    const why = whyNoControl(trial);
+    if (why !== null) control = why;
+    else if (trial.report === null) throw trial.failure;
+    return trial.report && why === null ? trial : null;
+  }
+
+  let ran: readonly (readonly [Side, Trial | null])[] = [['change', first]];
+  let decision: Decision;
+  let steady: Block | null | undefined;
+  for (;;) {
+    for (const [side, trial] of ran) {
+      if (trial === null) continue;
+      if (side === 'change' && endsCheck(trial))
+        return { block: gate(trial, trial.report), trial, baseFailsAt: Infinity };
+      add(side, trial);
+    }
+    decision = blame(samples.change, typeof control === 'string' ? null : samples.base);
+    steady = decision.next.length > 0 ? await context.steadyBlock?.() : null;
+    if (steady || decision.next.length === 0) break;
+    const sides = decision.next.slice(0, context.hasRoom ? 2 : 1);
+    const made = { change: samples.change.length, base: samples.base.length };
+    const started = sides.map(
+      async (side) => [side, await runOnce(side, ++made[side], sides.length > 1)] as const,
+    );
+    // An error in one run must not leave the other behind.
+    await Promise.allSettled(started);
+    ran = await Promise.all(started);
+  }
+
+  const { verdict, suspects, compared, shownBy } = decision;
+  const { trial, ruling } = samples.change[shownBy] as Sample;
+  state.failures.push(...compared);
+  for (const { id } of samples.base.flatMap((one) => one.trial.report.warnings ?? []))
+    state.warningsOfBase.add(id);
+  const isShown = (one: Finding): boolean =>
+    verdict === 'fail'
+      ? suspects.some(({ finding }) => finding === one)
+      : verdict === 'inconclusive' && one.verdict === verdict;
+  const all = reviewed(trial.report, ruling, state, stage);
+  const checks = all.checks.filter(
+    (one) => one.verdict === 'pass' || one.expectedRed || isShown(one),
+  );
+  const isAsRun = verdict === all.verdict && checks.length === all.checks.length;
+  const warnings = experiment.warningsOf(trial);
+  const report = {
+    ...(isAsRun ? all : { ...all, verdict, checks, reasons: reasonsOf(checks) }),
+    ...(warnings && { warnings }),
+  };
+  const controls = samples.base.filter(({ isDecided }) => isDecided);
+  const baseFailsAt = controls.length > 0 ? Math.max(...controls.map(failedAt)) : Infinity;
+  let block = gate(trial, report);
+  if (steady) {
+    state.judged('fail');
+    block = steady;
+  } else if (block && verdict === 'fail') {
+    const isBlamed = typeof control !== 'string';
+    if (typeof control === 'string' && context.change.base)
+      state.skipped(
+        'control',
+        `no run of the base could show that the failure is old: ${control}`,
+        'notice',
+      );
+    const violations = samples.change.flatMap((one) => one.ruling.violations);
+    const findings = suspects.map(({ finding }) => finding);
+    const ways = await waysAfter({ findings, violations, stage, isBlamed }, context);
+    block = { ...block, isBlamed, waysThrough: [...ways, ...block.waysThrough] };
+  } else if (
+    verdict === 'inconclusive' &&
+    report.reasons.length === 0 &&
+    isBlocking(verdict, context)
+  )
+    block = blockAfter(verdict, 'the runs that should tell whose failure this is are inconclusive');
+  return { block, trial, baseFailsAt };
+}
+
+function withoutWaived(report: Report, ruling: Ruling): Pick<Report, 'verdict' | 'checks'> {
+  const { verdict, violations, unwaived, undecided } = ruling;
+  return {
+    verdict: report.verdict === 'error' ? 'error' : verdict,
+    checks: [...violations, ...unwaived, ...undecided],
+  };
+}
+
+/** No run may follow an error, nor a connection to a master outside the test. */
+function endsCheck({ failure, report }: Trial): boolean {
+  return failure !== null || report.verdict === 'error' || report.outsideMasters !== undefined;
+}
+
+function whyNoControl({
+  failure,
+  report,
+}: {
+  failure: unknown;
+  report: Report | null;
+}): string | null {
+  if (report?.outsideMasters) return 'the base connected to a master outside the test cluster';
+  const kinds = [UsageError, ImageGoneError, UnsuitableFaultError];
+  return kinds.some((kind) => failure instanceof kind) ? (failure as Error).message : null;
+}

@@ -1,0 +1,80 @@
+/** Puts a fresh install of the change through the plan's faults, and the base through the same. */
+
+import { withList } from '../../model/fault-step.ts';
+import { checkIds } from '../../model/verdict/checks.ts';
+import { stepNames, stepsOfList } from '../../trials/failures.ts';
+import type { Trial } from '../../trials/trial.ts';
+import { earlyUpgrade } from '../../trials/upgrade-runs.ts';
+import { basePlan, runInBase } from '../base/base-run.ts';
+import { whyShared } from '../compare/doubts.ts';
+import type { Block } from '../context.ts';
+import { type Experiment, type ExperimentContext, judgeExperiment } from './experiment.ts';
+import { factsOf } from './failover-step.ts';
+import { findingsWithLossAllowed } from './reviewed-report.ts';
+import { planUpgrade } from './upgrade-step.ts';
+import { applyWaivers } from './waivers.ts';
+
+export async function installStep(context: ExperimentContext): Promise<Block | null> {
+  const { change, plan, runs, state, linted } = context;
+  const { newImages } = change;
+  const first = await install(context);
+  state.fresh = first;
+  const objection = first.failure === null && context.objectTo?.(first);
+  const { faultList } = first.report;
+  const faults = withList(plan.faults, faultList);
+
+  async function control(): Promise<Experiment['control']> {
+    if (!change.base) return change.from.why;
+    const compared = { ...context, change };
+    const ofBase: Experiment['again'] = async (head) => {
+      const own = basePlan(compared);
+      const purpose = 'the base, to see whether it fails too';
+      const same = { ...own, faults: { ...faults, claims: own.faults.claims } };
+      const trial = await runInBase(compared, { ...head, purpose }, same);
+      state.factsOfBase ??= factsOf(trial);
+      return trial;
+    };
+    return (await whyShared(context)) ?? ofBase;
+  }
+
+  // A rule's waiver is for what that rule predicts, which only the rollout can show.
+  const waivers = linted?.waivers.filter(({ id }) => checkIds.some((one) => one === id)) ?? [];
+  const { block, trial, baseFailsAt } = await judgeExperiment(
+    {
+      stage: 'fresh-install',
+      first,
+      again: (head) =>
+        runs.run(
+          { ...head, purpose: 'the changed files again', newImages },
+          { ...plan, faults, keep: 'never' },
+        ),
+      control: await control(),
+      controlName: 'base',
+      stepOf: stepsOfList(faultList),
+      rulingOn: ({ report, reportDir }) =>
+        applyWaivers(report, {
+          waivers,
+          untestable: [],
+          withLossAllowed: () => findingsWithLossAllowed(reportDir, report),
+        }),
+      warningsOf: ({ report }) => report.warnings,
+    },
+    context,
+  );
+  state.fresh = trial;
+  state.baseFailsAt = baseFailsAt;
+  const unreached = stepNames(faultList).slice(baseFailsAt);
+  if (!block && unreached.length > 0)
+    state.notTested(`the base fails earlier, so nothing can block in ${unreached.join(', ')}`);
+  return block ?? (objection ? { reason: objection, waysThrough: [] } : null);
+}
+
+async function install(context: ExperimentContext): Promise<Trial> {
+  const { plan, runs, change, hasRoom } = context;
+  const { from, newImages } = change;
+  const head = { name: 'fresh-install', purpose: 'the changed files', isMain: true, newImages };
+  if (!change.base || 'why' in from) return runs.run(head, plan);
+  // The upgrade is planned now, because rendering would stall the load of the fresh install.
+  const next = hasRoom ? earlyUpgrade(await planUpgrade({ ...context, change }, from)) : null;
+  return runs.runAhead(head, plan, next);
+}

@@ -1,0 +1,123 @@
+/** When two runs have the same failure. Causes and advice play no part. Pure. */
+
+import { defaultFault, type FaultRecord } from '../model/fault.ts';
+import { type FaultList, type FaultStep, isAimed, stepOfFault } from '../model/fault-step.ts';
+import type { Report } from '../model/report.ts';
+import { targetText } from '../model/target.ts';
+import { type CheckId, checkTraits } from '../model/verdict/checks.ts';
+import { type Finding, isFailure } from '../model/verdict/finding.ts';
+
+export interface Failure {
+  readonly check: CheckId;
+  /** `install`, `rollout`, or a fault of the list. */
+  readonly step: string;
+  /** The part of the application or the client library; null for Redis itself. */
+  readonly subject: string | null;
+}
+
+export interface SeenFailure extends Failure {
+  /** The place of its step in the run. The start has 0, and the first fault 1. */
+  readonly rank: number;
+  readonly finding: Finding;
+}
+
+type Step = Pick<SeenFailure, 'step' | 'rank'>;
+
+/** The step of a fault, or without an id that of the whole run; null for a fault that does not count. */
+export type StepOf = (faultId?: string) => Step | null;
+
+export const installStep = 'install';
+export const rolloutStep = 'rollout';
+
+export function isSameFailure(one: Failure, other: Failure): boolean {
+  return one.check === other.check && one.step === other.step && one.subject === other.subject;
+}
+
+/** Repeats of one fault have one name, and so are one step. */
+function stepName(step: FaultStep): string {
+  const target = step.target ? ` of ${targetText(step.target)}` : '';
+  if (isAimed(step)) return `${step.fault}${target} with a return during the election`;
+  const isPlain = step.fault === defaultFault && step.hold === 'none';
+  return `${step.fault}${target}${isPlain ? ' without a hold' : ''}`;
+}
+
+export function stepNames({ steps, repetitions }: FaultList): readonly string[] {
+  return repetitions === 0 ? [] : [...new Set(steps.map(stepName))];
+}
+
+export function stepsOfList(list: FaultList): StepOf {
+  return (id) => {
+    const own = id === undefined ? null : stepOfFault(list, id);
+    if (own === null) return { step: installStep, rank: 1 };
+    return { step: stepName(own), rank: stepNames(list).indexOf(stepName(own)) + 1 };
+  };
+}
+
+/** The checks that only an upgrade has, so that no restart of the base can fail them. */
+export const upgradeChecks: readonly CheckId[] = [
+  'upgrade-accepted',
+  'settings-applied',
+  'service-keeps-master',
+];
+
+/** Other subjects, such as channels, may have drawn names. */
+export const namedKinds: readonly string[] = ['page', 'workload', 'probe'];
+
+export function failuresIn(
+  { checks, faults, faultList }: Report,
+  stepOf: StepOf = stepsOfList(faultList),
+): readonly SeenFailure[] {
+  return checks.filter(isFailure).flatMap((finding) => {
+    const { id: check, faultId, faultIds } = finding;
+    // A client's failure is one of the whole run, which ended with its last fault.
+    const last = checkTraits[check].breaks === 'service' ? faults.at(-1)?.id : undefined;
+    const steps =
+      check === 'topology-formed'
+        ? [{ step: installStep, rank: 0 }]
+        : (faultIds ?? [faultId ?? last]).flatMap((id) => stepOf(id) ?? []);
+    return steps.flatMap((step) =>
+      subjectsOf(finding).map((subject) => ({ check, ...step, subject, finding })),
+    );
+  });
+}
+
+function subjectsOf(finding: Finding): readonly (string | null)[] {
+  const { id, client, probe, subjects = [], isTemporary } = finding;
+  // An open race explains a second master, but none that stays.
+  if (id === 'single-master') return isTemporary ? [null] : [null, 'to the end'];
+  const named = subjects.map(({ kind, name }) => (namedKinds.includes(kind) ? name : kind));
+  return named.length > 0 ? named : [client ?? probe ?? null];
+}
+
+const raceChecks = ['counter-continuity', 'linearizable', 'single-master'] as const;
+
+/** Who wins an open race is chance, so the race itself counts as failing what it can fail. */
+export function withOpenRaces(report: Report, stepOf: StepOf): Report {
+  const seen = failuresIn(report, stepOf);
+  const added = report.faults.filter(isRaceOpen).flatMap(({ id: faultId, target }) => {
+    const { step } = stepOf(faultId) ?? {};
+    const isNew = (id: CheckId) =>
+      step && !seen.some((one) => one.check === id && one.step === step);
+    const observed = `the race is open: ${target.pod} came back as a second master`;
+    return raceChecks.filter(isNew).map((id): Finding => {
+      const texts = { expected: checkTraits[id].passesWhen, observed, headline: observed };
+      return {
+        id,
+        verdict: 'fail',
+        faultId,
+        ...texts,
+        evidence: [],
+        isTemporary: true,
+        isRace: true,
+      };
+    });
+  });
+  return added.length === 0
+    ? report
+    : { ...report, verdict: 'fail', checks: [...report.checks, ...added] };
+}
+
+/** After a kill, the timers alone make the race open, and nothing was seen. */
+function isRaceOpen({ name, return: returned, isRaceOpen }: FaultRecord): boolean {
+  return (name === defaultFault ? returned?.isRaceOpen : isRaceOpen) === true;
+}
