@@ -110,6 +110,8 @@ export async function buildEntries(outDir: string): Promise<void> {
       withoutHttpClient,
       withoutApiClients,
       withoutWebStreams,
+      withoutInterceptors,
+      withoutFetch,
       withoutSimdParser,
       withOwnGlobals,
     ],
@@ -200,6 +202,29 @@ const withoutWebStreams = leaveOut(
     'EventSource',
   ],
 );
+
+/** Nothing here mocks a request or composes a dispatcher. */
+const withoutInterceptors = leaveOut(
+  "undici's mocks, interceptors and cache stores",
+  /^\.\/lib\/(mock|interceptor|cache)\//,
+  ['MockCallHistory', 'MockCallHistoryLog'],
+);
+
+/** Requests use undici's lower interfaces, or Node's own `fetch`. */
+const withoutFetch: Plugin = {
+  name: "without undici's fetch",
+  setup(build) {
+    leaveOut(
+      "undici's fetch, its cache and its cookies",
+      /^\.\/lib\/web\/(fetch(\/request|\/response)?|cookies|cache\/cachestorage)$/,
+      ['fetch', 'Request', 'Response'],
+    ).setup(build);
+    // undici creates its cache as it loads.
+    build.onLoad({ filter: /undici[\\/]index\.js$/ }, async ({ path }) => ({
+      contents: (await readFile(path, 'utf8')).replace('new CacheStorage(kConstruct)', 'undefined'),
+    }));
+  },
+};
 
 /** undici falls back to its plain parser, which runs on every processor. This one has 70 KB. */
 const withoutSimdParser = leaveOut("undici's SIMD parser", /llhttp_simd-wasm\.js$/, []);
