@@ -40,15 +40,13 @@ export async function refuseGaps(declared: Declared, signal: AbortSignal): Promi
   if (plan.setup.drill) {
     const [gap] = plan.setup.steps
       ? ['steps or an operator may create any pod; test the rendered objects']
-      : gapsOf(plan, objects);
+      : gapsOf(plan, objects, localVolumes);
     if (gap === undefined) return;
     throw new UsageError(
       `a restore drill must not be able to reach the backup of production, and ${gap}`,
     );
   }
-  // A new cluster mounts no CSI volume unless the plan installs a driver.
-  const mayHaveDriver = plan.setup.steps || objects.some(({ kind }) => kind === 'CSIDriver');
-  const harmless = mayHaveDriver ? localVolumes : [...localVolumes, 'csi'];
+  const harmless = harmlessVolumes(plan, objects);
   const [remote] = isConfined(plan, 'kind')
     ? objects.flatMap((one) => [...remoteVolume(one, harmless), ...remoteHandler(one)])
     : [];
@@ -56,6 +54,12 @@ export async function refuseGaps(declared: Declared, signal: AbortSignal): Promi
     throw new UsageError(
       `provider.confine cannot block a node's own connections, and ${remote}, or set \`confine: false\` (--confine=false) if the pods may reach what this machine reaches`,
     );
+}
+
+/** A new cluster mounts no CSI volume unless the plan installs a driver. */
+function harmlessVolumes(plan: Plan, objects: readonly KubeObject[]): readonly string[] {
+  const mayHaveDriver = plan.setup.steps || objects.some(({ kind }) => kind === 'CSIDriver');
+  return mayHaveDriver ? localVolumes : [...localVolumes, 'csi'];
 }
 
 /** Embedded has no way out, so only a plan that asks for confinement gets a word about it there. */
@@ -70,25 +74,39 @@ export function confinementGaps(
 ): readonly string[] {
   // Even the nodes of embedded have no way out.
   const mayHaveGaps = isConfined(declared.plan, provider) && provider !== 'embedded';
-  return mayHaveGaps ? gapsOf(declared.plan, declaredObjects(declared)) : [];
+  return mayHaveGaps
+    ? gapsOf(declared.plan, declaredObjects(declared), gaplessVolumes(declared))
+    : [];
+}
+
+/** A reused cluster may have any driver. */
+function gaplessVolumes(declared: Declared): readonly string[] {
+  const { plan } = declared;
+  return plan.provider.reuseCluster
+    ? localVolumes
+    : harmlessVolumes(plan, declaredObjects(declared));
 }
 
 export function gapWarnings(plan: Plan, gaps: readonly string[]): readonly string[] {
   return warnsOfGaps(plan.provider) ? gaps.map((gap) => `the run is not confined: ${gap}`) : [];
 }
 
-function gapsOf({ provider }: Plan, objects: readonly KubeObject[]): readonly string[] {
+function gapsOf(
+  { provider }: Plan,
+  objects: readonly KubeObject[],
+  harmless: readonly string[],
+): readonly string[] {
   if (provider.name === 'kubeconfig')
     return ['the network of your own cluster stays open; use --provider kind or embedded'];
   return [
     ...(provider.reuseCluster
       ? ['a reused cluster may run other pods; leave --reuse-cluster out']
       : []),
-    ...new Set(objects.flatMap(gapsOfObject)),
+    ...new Set(objects.flatMap((object) => gapsOfObject(object, harmless))),
   ];
 }
 
-function gapsOfObject(object: KubeObject): readonly string[] {
+function gapsOfObject(object: KubeObject, harmless: readonly string[]): readonly string[] {
   const pod = isWorkload(object) ? podSpecOf(object) : {};
   const isPrivileged = containerSpecs(object).some(
     (container) => valueAt(container, ['securityContext', 'privileged']) === true,
@@ -97,7 +115,7 @@ function gapsOfObject(object: KubeObject): readonly string[] {
     ? [
         `${objectName(object)} can use the network of its node; turn hostNetwork and hostPID off for the test`,
       ]
-    : [...remoteVolume(object), ...remoteHandler(object)];
+    : [...remoteVolume(object, harmless), ...remoteHandler(object)];
 }
 
 function containerSpecs(object: KubeObject): readonly unknown[] {
@@ -131,7 +149,7 @@ const localVolumes = [
   ...['configMap', 'secret', 'projected', 'downwardAPI'],
 ];
 
-function remoteVolume(object: KubeObject, harmless = localVolumes): readonly string[] {
+function remoteVolume(object: KubeObject, harmless: readonly string[]): readonly string[] {
   const ofPod = isWorkload(object) ? asList(podSpecOf(object).volumes) : [];
   const isRemote = (object.kind === 'PersistentVolume' ? [object.spec] : ofPod)
     .map((volume) => Object.keys(asMap(volume)))
@@ -165,13 +183,15 @@ export async function confine(
   };
   confinementGaps(declared, provider.name).forEach(warn);
   recorder.record({ kind: 'confinement', gaps: [...gaps], refused: [] });
-  const named = declaredObjects(declared).filter((one) => gapsOfObject(one).length > 0);
+  const harmless = gaplessVolumes(declared);
+  const gapsIn = (object: KubeObject) => gapsOfObject(object, harmless);
+  const named = declaredObjects(declared).filter((one) => gapsIn(one).length > 0);
   const read = async (): Promise<void> => {
     const until = AbortSignal.any([signal, AbortSignal.timeout(readingTimeoutMs)]);
     const seen = await provider.readConfinement?.(until);
     if (!seen) return;
     const unnamed = seen.pods.filter((pod) => !named.some((one) => isPodOf(one, podState(pod))));
-    [...unnamed, ...seen.volumes].flatMap(gapsOfObject).forEach(warn);
+    [...unnamed, ...seen.volumes].flatMap(gapsIn).forEach(warn);
     const pods = seen.pods.map(podState);
     const refused = seen.refused.map(({ source, host, port }) => {
       const pod = pods.find(({ ips }) => ips.includes(source));
