@@ -101,7 +101,7 @@ async function inputsOf(root: string, folder: string) {
         // A value may stand where the name of a Secret's file belongs.
         values.push(
           text,
-          ...(at.includes('secretGenerator') ? text.split(/=(.+)/s, 2).slice(1) : []),
+          ...(at.includes('secretgenerator') ? text.split(/=(.+)/s, 2).slice(1) : []),
         );
       texts.push(content ?? text);
     }
