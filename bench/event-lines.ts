@@ -11,6 +11,7 @@ import { availableParallelism, cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LineEvent } from '../src/model/application/event-lines/protocol.ts';
 import { eventLinesFile, type LineRecord } from '../src/model/application/event-lines/records.ts';
+import { prepareFile } from '../src/platform/own-files.ts';
 import { digestEvidence } from '../src/stored/evidence-files.ts';
 import { readStoredReport } from '../src/stored/stored-reports.ts';
 import { type Checked, measureCheck } from './check.ts';
@@ -67,6 +68,7 @@ function* records(count: number): Generator<LineRecord> {
 function writeReportWithLines(dir: string, count: number): string {
   writeScaledReport(dir, requests);
   const path = join(dir, eventLinesFile({}));
+  prepareFile(path);
   const file = openSync(path, 'w');
   const batch: string[] = [];
   for (const record of records(count)) {

@@ -1,17 +1,10 @@
-import {
-  appendFileSync,
-  closeSync,
-  cpSync,
-  mkdirSync,
-  openSync,
-  writeFileSync,
-  writeSync,
-} from 'node:fs';
+import { appendFileSync, closeSync, cpSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { EventBody, RunEvent } from '../src/model/event.ts';
 import type { Operation } from '../src/model/operation.ts';
 import { chunksOf } from '../src/platform/files.ts';
+import { prepareFile, writeMarker, writeOwnFile } from '../src/platform/own-files.ts';
 import { digestEvidence } from '../src/stored/evidence-files.ts';
 import { readStoredReport } from '../src/stored/stored-reports.ts';
 import { scriptRun } from '../test/unit/checker/script.ts';
@@ -36,6 +29,8 @@ export function writeScaledReport(
   outcome: ScaledOutcome = 'healthy',
 ): void {
   mkdirSync(dir, { recursive: true });
+  writeMarker(dir);
+  for (const name of ['history.ndjson', 'events.ndjson']) prepareFile(join(dir, name));
   const ledgers = writeHistory(join(dir, 'history.ndjson'), count, outcome);
   const rate = (count * 1000) / (endMs - firstMs);
   const evidence = scriptRun({
@@ -72,7 +67,7 @@ export function writeScaledReport(
     verdict: 'pass',
     evidence: digestEvidence(dir, { plan: evidence.plan, environment }),
   };
-  writeFileSync(join(dir, 'report.json'), JSON.stringify(report));
+  writeOwnFile(join(dir, 'report.json'), JSON.stringify(report));
 }
 
 /** The size of a gzip member under a high load. */
@@ -82,6 +77,7 @@ const memberBytes = 1 << 18;
 export function compressReport(from: string, to: string): void {
   const history = join(from, 'history.ndjson');
   cpSync(from, to, { recursive: true, filter: (path) => path !== history });
+  prepareFile(join(to, 'history.ndjson.gz'));
   for (const chunk of chunksOf(history)) {
     for (let at = 0; at < chunk.length; at += memberBytes) {
       appendFileSync(join(to, 'history.ndjson.gz'), gzipSync(chunk.subarray(at, at + memberBytes)));
@@ -90,7 +86,7 @@ export function compressReport(from: string, to: string): void {
   const stored = readStoredReport(from);
   const report = { ...stored, plan: { ...stored.plan, compress: true } };
   const evidence = digestEvidence(to, report);
-  writeFileSync(join(to, 'report.json'), JSON.stringify({ ...report, evidence }));
+  writeOwnFile(join(to, 'report.json'), JSON.stringify({ ...report, evidence }));
 }
 
 /** Returns every key's ledger as ids. */

@@ -10,6 +10,7 @@ import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import type { Evidence } from '../../src/checker/run-index.ts';
 import { judgeStored } from '../../src/cli/check-command.ts';
 import type { Report } from '../../src/model/report.ts';
+import { writeMarker } from '../../src/platform/own-files.ts';
 import { digestEvidence } from '../../src/stored/evidence-files.ts';
 import { readEvidence } from '../../src/stored/stored-evidence.ts';
 import type { ControlName } from './entries.ts';
@@ -73,6 +74,8 @@ function pathOf(name: string): string {
 function inFolder<T>(files: Files, use: (dir: string) => T): T {
   const dir = mkdtempSync(join(tmpdir(), 'rkc-recording-'));
   try {
+    // Only the tool's own files get a digest.
+    writeMarker(dir, '', Object.keys(files));
     for (const [file, text] of Object.entries(files)) {
       mkdirSync(dirname(join(dir, file)), { recursive: true });
       writeFileSync(join(dir, file), text);
