@@ -19,7 +19,10 @@ export interface TimedRun extends Disposable {
   readonly reportDir: string;
 }
 
-/** Runs `cli run` to its end. */
+/**
+ * Runs `cli run` to its end. The releases have no default crash, so this checkout runs without it
+ * too, unless the flags have `--crash`.
+ */
 export async function timedRun(
   cli: string,
   flags: readonly string[],
@@ -28,9 +31,11 @@ export async function timedRun(
   const dir = mkdtempSync(join(tmpdir(), 'rkc-bench-'));
   const reportDir = join(dir, 'report');
   const env = { ...process.env, XDG_STATE_HOME: join(dir, 'state') };
+  const dropsCrash = cli === ownCli && !flags.some((flag) => flag.startsWith('--crash'));
   const startMs = performance.now();
   const { child, result } = startTool({ program: cli, dir, env, withDefaultClient: true }, [
     ...['run', '--provider', provider, '--report-dir', reportDir],
+    ...(dropsCrash ? ['--crash=false'] : []),
     ...flags,
   ]);
   const limit = setTimeout(() => child.kill('SIGTERM'), runTimeoutMs);
