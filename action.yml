@@ -234,7 +234,7 @@ inputs:
     description: 'check the set-up with an observer pod, without load or faults (default: false)'
     required: false
   claims:
-    description: 'the classes of fault that the set-up should survive (a list; no class includes another); another fault may cause an outage and lose the data whose storage it destroys, but never cause a duplicate or two owners: one-pod, majority, shard, all (default: one-pod; for cluster-dns, cluster-handover and sentinel-claims also all; for the hardened topologies every class)'
+    description: 'the classes of fault that the set-up should survive (a list; no class includes another); another fault may cause an outage and lose the data whose storage it destroys, but never cause a duplicate or two owners: one-pod, majority, shard, all (default: one-pod; in a suite also all if every server saves to a claim; for cluster-dns, cluster-handover and sentinel-claims also all; for the hardened topologies every class)'
     required: false
   # The suite
   budget:

@@ -1,6 +1,5 @@
 import {
   appendFileSync,
-  mkdirSync,
   mkdtempSync,
   readFileSync,
   rmSync,
@@ -8,7 +7,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { compressReport, writeScaledReport } from '../../../bench/scaled-report.ts';
@@ -16,6 +15,7 @@ import { judgeStored } from '../../../src/cli/check-command.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import type { Report } from '../../../src/model/report.ts';
+import { writeOwnFile } from '../../../src/platform/own-files.ts';
 import { diskFile } from '../../../src/stored/disk-facts.ts';
 import { digestEvidence } from '../../../src/stored/evidence-files.ts';
 import { readWholeReport } from '../../../src/stored/stored-reports.ts';
@@ -117,9 +117,8 @@ describe('check', () => {
     };
     appendFileSync(join(dir, 'events.ndjson'), `${JSON.stringify(snapshot)}\n`);
     const file = diskFile(snapshot);
-    mkdirSync(dirname(join(dir, file)), { recursive: true });
     const line = `${'a'.repeat(40)} ${own(ip)}:6379@16379 myself,master - 0 0 1 connected 0-16383`;
-    writeFileSync(join(dir, file), `${line}\nvars currentEpoch 9 lastVoteEpoch 0\n`);
+    writeOwnFile(join(dir, file), `${line}\nvars currentEpoch 9 lastVoteEpoch 0\n`);
     digestAgain();
     return { file };
   };

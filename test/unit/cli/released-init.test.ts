@@ -52,7 +52,7 @@ describe.each(
 
   test('the required check plans the same faults, and the default crash', async () => {
     const { plan } = await stepOf('redis-chaos', 'redis-chaos', { base: 'HEAD^1' });
-    const { defaultCrash, ...given } = plan.faults;
+    const { defaultCrash, defaultClaims: _, ...given } = plan.faults;
     expect(given).toEqual(JSON.parse(read('faults.json')).run);
     expect(faultsText(listOf(plan))).toBe(defaultCrash ? `${faults}, process-kill` : faults);
     // A change that only lengthens the outage therefore keeps its exit code.
@@ -79,8 +79,15 @@ describe.each(
       'reused-address',
       ...(release === '9fa01e2d' ? [] : ['late-master', 'all-reboot']),
     ];
+    const planned = JSON.parse(read('faults.json')).rows;
+    // That release's nightly names no claims, so the suite infers that these servers survive a full restart.
+    const inferring = (row: (typeof rows)[number]) => ({
+      ...row,
+      claimed: row.claimed || row.id === 'all-delete',
+      faults: { ...row.faults, claims: [...row.faults.claims, 'all'] },
+    });
     expect(rows.filter(({ id }) => !added.includes(id))).toEqual(
-      JSON.parse(read('faults.json')).rows,
+      release === '2f699c03' ? planned.map(inferring) : planned,
     );
   });
 });

@@ -25,8 +25,8 @@ import { fixResultLines } from '../../../src/fix/text.ts';
 import { writeChanges } from '../../../src/fix/user-files.ts';
 import { openDraft } from '../../../src/patch/draft.ts';
 import { draftFolderPrefix, withOwnPaths } from '../../../src/patch/draft-paths.ts';
+import { writeOwnFile } from '../../../src/platform/own-files.ts';
 import { plainText } from '../../../src/report/text/terminal-lines.ts';
-import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { writeServer } from '../../support/fixable-server.ts';
 import { reportOf } from '../action/report.ts';
 
@@ -46,7 +46,7 @@ function repository(...directives: readonly string[]) {
 
 const neverSynced = ['appendonly yes', 'appendfsync no'];
 
-test('--lint-only writes an unverified patch, and none once that is applied', async () => {
+test('--lint-only writes an unverified patch, which stays once it is applied and none is needed', async () => {
   const { root, lintOnly } = repository(...neverSynced);
   const progress = [];
   const result = await lintOnly({ onProgress: (line) => progress.push(line) });
@@ -58,12 +58,14 @@ test('--lint-only writes an unverified patch, and none once that is applied', as
     migrations: [],
   });
   expect(result.notes.join()).toContain('restart the pods of StatefulSet redis');
+  const patch = () => readFileSync(join(root, 'report/fix.patch'), 'utf8');
+  const written = patch();
   execFileSync('git', ['apply', 'report/fix.patch'], {
     cwd: root,
     env: { PATH: process.env.PATH },
   });
   expect((await lintOnly()).patch).toBeNull();
-  expect(readdirSync(join(root, 'report'))).not.toContain('fix.patch');
+  expect(patch()).toBe(written);
 });
 
 test('the page has the figures of both runs, and the diff as text without a password', async () => {
@@ -80,9 +82,8 @@ test('the page has the figures of both runs, and the diff as text without a pass
   ].map(([name, verdict]) => ({ name, verdict }));
   const result = { ...(await lintOnly()), runs };
   for (const { name, verdict } of runs) {
-    const folder = openReportFolder(join(dir, name));
-    folder.write('report.json', JSON.stringify(reportOf({ verdict })));
-    folder.write('report.html', '<main>');
+    writeOwnFile(join(dir, name, 'report.json'), JSON.stringify(reportOf({ verdict })));
+    writeOwnFile(join(dir, name, 'report.html'), '<main>');
   }
   writeFixPage(dir, result);
   const page = readFileSync(join(dir, 'index.html'), 'utf8');

@@ -61,7 +61,7 @@ describe.skipIf(helm === null)("an operator's chart", () => {
       'b.yaml': application('public'),
     });
     expect(status).toBe('accepted');
-    expect(plan.provider).toEqual({ name: 'kind', confine: true });
+    expect(plan.provider).toEqual({ name: 'kind' });
     expect(plan.setup.steps).toEqual([{ chart: 'b.yaml', namespace: 'operators' }]);
     expect(output).not.toContain('warning');
   });

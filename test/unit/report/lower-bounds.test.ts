@@ -9,6 +9,7 @@ import { mergeReports } from '../../../src/report/merge/merge.ts';
 import { mergedMarkdown } from '../../../src/report/merge/merged-markdown.ts';
 import { summaryMarkdown } from '../../../src/report/summary-markdown.ts';
 import { summaryText } from '../../../src/report/summary-text.ts';
+import { migrateReport } from '../../../src/stored/migrate.ts';
 import { findingOf, reportOf } from '../action/report.ts';
 
 function run(id: string, verdict: 'pass' | 'fail', totals: Partial<OperationTotals>): Report {
@@ -36,7 +37,9 @@ test('only an exact 0 is printed as 0', () => {
 });
 
 test('the 0 of an earlier version beside a failed check is not exact', () => {
-  expect(summaryText(run('d', 'fail', {}), 'r')).toContain('none proven lost');
+  const report = run('d', 'fail', {});
+  const { lostExact, duplicateExact, ...operations } = report.operations;
+  expect(summaryText(migrateReport({ ...report, operations }), 'r')).toContain('none proven lost');
 });
 
 test('lost keys of the user are a lost write too', () => {

@@ -33,10 +33,10 @@ async function patchByLint(workspace: Workspace): Promise<FixResult> {
 /** The tutorial's failing run, and that it writes this patch, is in test/integration/applications/shop.test.ts. */
 test("the tutorial's plan deploys only Redis, and its patch removes the mistake that lint finds", async () => {
   using shop = openSample('shop');
-  const outputOf = async (command: string) => {
+  const outputOf = async (command: string, exitCode = 0) => {
     const page = command === 'lint' ? 'fix-a-failure' : 'test-your-redis';
     const result = await runTool(shop, tutorialArguments(page, `redis-k8s-chaos ${command}`));
-    expect(result.exitCode, result.stderr).toBe(command === 'lint' ? 1 : 0);
+    expect(result.exitCode, result.stderr).toBe(exitCode);
     return result.stdout + result.stderr;
   };
 
@@ -49,7 +49,7 @@ test("the tutorial's plan deploys only Redis, and its patch removes the mistake 
   for (const line of tutorialText('test-your-redis', 'text').split('\n')) {
     expect(init + plan).toContain(line);
   }
-  expect(await outputOf('lint')).toContain('address-not-announced');
+  expect(await outputOf('lint', 1)).toContain('address-not-announced');
 
   const { changes, migrations, left, patch } = await patchByLint(shop);
   expect(patch?.diff).toContain(tutorialBlocks('fix-a-failure', 'diff')[0]);

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { marker, writeMarker } from '../../../src/platform/own-files.ts';
 import { type NextRun, openRuns } from '../../../src/trials/runs.ts';
 import {
   calmContext,
@@ -19,11 +20,18 @@ const next: NextRun = ({ freshInstall }) => [{ ...upgrade, freshInstall }, plan]
 function roundOn(jobs: number) {
   const folder = mkdtempSync(join(tmpdir(), 'rkc-fix-runs-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeMarker(folder);
   const steered = steeredRuns(jobs);
   const runs = openRuns({ folder, expected: 3 }, { ...calmContext, runner: steered.runner });
   const round = runs.runAhead({ name: 'round-1', purpose: '' }, plan, jobs > 1 ? next : null);
   const verdicts = () => runs.trials.map(({ name, report }) => `${name} ${report.verdict}`);
-  return { ...steered, runs, round, verdicts, folders: () => readdirSync(folder) };
+  return {
+    ...steered,
+    runs,
+    round,
+    verdicts,
+    folders: () => readdirSync(folder).filter((name) => name !== marker),
+  };
 }
 
 test('the upgrade begins at the first fault of the fresh run, with what that has seen', async () => {

@@ -8,6 +8,7 @@ import { faultsText } from '../../../src/model/fault-step.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Report } from '../../../src/model/report.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
+import { marker, writeMarker, writeOwnFile } from '../../../src/platform/own-files.ts';
 import type { PlannedUpgrade } from '../../../src/run/upgrade-from-base.ts';
 import { failuresOf } from '../../../src/trials/trial.ts';
 import { runUpgrade } from '../../../src/trials/upgrade-runs.ts';
@@ -38,6 +39,7 @@ const waived = { id: 'settings-applied', faultId: 'f2' } as const;
 async function decide(outcomes: readonly Outcome[], facts: Partial<PlannedUpgrade> = {}) {
   const root = mkdtempSync(join(tmpdir(), 'upgrade-runs-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
+  writeMarker(root);
   const planOf = (name: FaultName, folder: string): Plan => ({
     ...passing.plan,
     faults: { ...passing.plan.faults, name, steps: [] },
@@ -59,13 +61,21 @@ async function decide(outcomes: readonly Outcome[], facts: Partial<PlannedUpgrad
           `${faultsText(listOf({ ...plan, faults }))}${faults.skipsOwnRestart ? ' alone' : ''}`,
         );
         mkdirSync(reportDir);
+        writeOwnFile(join(reportDir, 'report.json'), '');
         return { name, report, failure: report.failure ?? null, reportDir };
       },
     },
   );
   expect(runs).toHaveLength(outcomes.length);
   expect(reportDir).toBe(plan.reportDir);
-  return { report, runs, warnings: warnings.join(), folders: readdirSync(root).sort() };
+  return {
+    report,
+    runs,
+    warnings: warnings.join(),
+    folders: readdirSync(root)
+      .filter((name) => name !== marker)
+      .sort(),
+  };
 }
 
 describe('a base that can fail over', () => {

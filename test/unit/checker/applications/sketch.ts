@@ -1,5 +1,6 @@
 import { worldAt } from '../../../../src/checker/run-index.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
+import { listOf } from '../../topology/listed-faults.ts';
 import { plan, victim } from '../script-plan.ts';
 import { indexedFault } from '../small-index.ts';
 import { workerPod } from './workload-pods.ts';
@@ -119,8 +120,10 @@ export function sketch(given: Sketch = {}, ...more: readonly Step[]) {
     key,
     { ...plan[key], ...given.plan?.[key] },
   ]);
+  const planned = { ...plan, ...given.plan, ...Object.fromEntries(sections) };
   const run = {
-    plan: { ...plan, ...given.plan, ...Object.fromEntries(sections) },
+    plan: planned,
+    faultList: listOf(planned),
     events,
     faults: perFault.map(({ fault }) => fault),
     endUs: us(100),

@@ -4,6 +4,7 @@ import { budgetOf } from '../../../../src/checker/availability/outage/budget.ts'
 import { beyondTheRun } from '../../../../src/report/text/projection-text.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
 import { sentinelTiming } from '../../../../src/topology/replication/timing.ts';
+import { listOf } from '../../topology/listed-faults.ts';
 import { podOf, serverView, worldOf } from '../../topology/replication-world.ts';
 import { plan } from '../script-plan.ts';
 import { at, indexedFault, noMoments, runIndexOf } from '../small-index.ts';
@@ -15,7 +16,11 @@ const noElection = { failedUs: null, promotedUs: null, switchedUs: null };
 function returned(atMs, moments, { silenceMs = 1500, name = 'process-kill', runId = 'new' } = {}) {
   const old = serverView(0, null);
   const events = [at(atMs, { kind: 'view', view: { ...old, server: { ...old.server, runId } } })];
-  const run = { events, plan, timing: sentinelTiming({ silenceMs, known: true }) };
+  const run = {
+    events,
+    faultList: listOf(plan),
+    timing: sentinelTiming({ silenceMs, known: true }),
+  };
   const fault = indexedFault({ name, before: worldOf(0) });
   return masterReturn(run, fault, { pod: old.pod, uid: old.uid, role: 'master' }, moments);
 }

@@ -3,6 +3,7 @@
 import { acknowledgedTimes } from '../../../../src/checker/acknowledged.ts';
 import { historyOf } from '../../../../src/checker/history.ts';
 import { inOrder } from '../../../../src/checker/run-index.ts';
+import { listOf } from '../../topology/listed-faults.ts';
 import { podOf } from '../../topology/replication-world.ts';
 import { us } from './outage/requests.ts';
 import { masterAt, sentinelFault, sentinelIndex, unseenMoments } from './victim/sentinel-index.ts';
@@ -76,18 +77,19 @@ export function scene(...changes) {
   const fault = { ...deleted, ...merged('fault') };
   const second = beside ?? next;
   const history = historyOf(requests.flat().map((one, id) => ({ ...one, id: `${id}` })));
-  const { plan } = empty;
+  const plan = {
+    ...empty.plan,
+    assert: { ...empty.plan.assert, outageBudgetMs: budgetMs, subscribers },
+    faults: {
+      ...empty.plan.faults,
+      awayMs,
+      ...(beside && { steps: [{}, { overlap: true }] }),
+    },
+  };
   const run = {
     ...empty,
-    plan: {
-      ...plan,
-      assert: { ...plan.assert, outageBudgetMs: budgetMs, subscribers },
-      faults: {
-        ...plan.faults,
-        awayMs,
-        ...(beside && { steps: [{}, { overlap: true }] }),
-      },
-    },
+    plan,
+    faultList: listOf(plan),
     topology: { ...empty.topology, covers },
     covers,
     events: inOrder([...events, ...more]),

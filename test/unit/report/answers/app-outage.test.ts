@@ -28,13 +28,23 @@ const probed = (outageMs: number, changes: Partial<ProbeResult> = {}): Report =>
       outageAtMostMs: outageMs + 2000,
       budgetMs: 60_000,
       redisOutageMs: 4000,
+      usesRedis: true,
       ...changes,
     },
   ],
 });
 const unready = (notReadyMs: number): Report => ({
   ...plain,
-  workloads: [{ name: 'Deployment/web', verdict: 'pass', reason: '', exits: 0, notReadyMs }],
+  workloads: [
+    {
+      name: 'Deployment/web',
+      verdict: 'pass',
+      reason: '',
+      exits: 0,
+      notReadyMs,
+      outageMs: notReadyMs,
+    },
+  ],
 });
 const working = (outageMs: number, waitedMs: number): Report => ({
   ...plain,

@@ -127,7 +127,8 @@ test('reports no loss only when every run had the evidence', () => {
   const found = (seed: number, verdict: 'pass' | 'fail' | 'inconclusive', lost = 0): Report => {
     const base = run(seed, verdict);
     const checks = [findingOf({ id: 'counter-continuity', verdict })];
-    return { ...base, checks, operations: { ...base.operations, lost } };
+    const lostExact = lost > 0 || verdict === 'pass';
+    return { ...base, checks, operations: { ...base.operations, lost, lostExact } };
   };
   const told = (...reports: readonly Report[]) => {
     const markdown = mergedMarkdown(mergeReports(reports));

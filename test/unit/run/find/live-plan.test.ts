@@ -52,12 +52,13 @@ test('lists the roles, the first target, the keys and the undos of an existing s
 });
 
 test('says when the run may refuse to delete the master', () => {
-  const lineOf = (change: Partial<typeof plan.faults>) => {
-    const asked = given(change);
+  const lineOf = (change: Partial<typeof plan.faults>, loss = plan.assert.loss) => {
+    const asked = { ...given(change), assert: { ...plan.assert, loss } };
     return linesOf({ ...asked, setup: { ...asked.setup, existing: true } }, setup, world)[1];
   };
   expect(lineOf({})).toContain('no Sentinel to promote a replica, so the run refuses unless');
-  expect(lineOf({ named: true })).not.toContain('refuses');
+  expect(lineOf({ named: true })).toContain('refuses');
+  expect(lineOf({}, 'any')).not.toContain('refuses');
 });
 
 test('writes nothing with --assert-only, and reports a fault without a target', () => {

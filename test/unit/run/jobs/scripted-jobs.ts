@@ -1,7 +1,8 @@
 /** The real runner, on jobs whose runs a test writes. */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Report } from '../../../../src/model/report.ts';
+import { removeOwnFiles, writeMarker, writeOwnFile } from '../../../../src/platform/own-files.ts';
 import type { JobResult, Order, Watchers } from '../../../../src/run/jobs/job.ts';
 import { runnerOn } from '../../../../src/run/jobs/runner.ts';
 import type { Installed } from '../../../../src/run/run-options.ts';
@@ -54,7 +55,7 @@ export function kindOf({ plan, triesRoutes, freshInstall }: Order): string {
 export function writeEvents(reportDir: string, events: readonly object[]): void {
   mkdirSync(reportDir, { recursive: true });
   const lines = events.map((one) => `${JSON.stringify({ atUs: 0, ...one })}\n`);
-  writeFileSync(join(reportDir, 'events.ndjson'), lines.join(''));
+  writeOwnFile(join(reportDir, 'events.ndjson'), lines.join(''));
 }
 
 /** Lets everything happen that waits for no timer. */
@@ -68,9 +69,10 @@ export function steeredRuns(jobs: number, surroundings = calmContext) {
     (order, watchers) =>
       new Promise((end) => {
         const { reportDir } = order.plan;
-        if (!order.secondRun) rmSync(reportDir, { recursive: true, force: true });
         mkdirSync(reportDir, { recursive: true });
-        for (const name of ['junit.xml', 'events.ndjson']) writeFileSync(join(reportDir, name), '');
+        writeMarker(reportDir);
+        if (!order.secondRun) removeOwnFiles(reportDir);
+        for (const name of ['junit.xml', 'events.ndjson']) writeOwnFile(join(reportDir, name), '');
         running.set(basename(reportDir), { order, watchers, end });
       }),
     surroundings,
@@ -93,7 +95,7 @@ export function steeredRuns(jobs: number, surroundings = calmContext) {
     async end(name: string, report: Report = passed, failure: unknown = null) {
       await settled();
       const run = of(name);
-      writeFileSync(join(run.order.plan.reportDir, 'verdict'), report.verdict);
+      writeOwnFile(join(run.order.plan.reportDir, 'verdict'), report.verdict);
       running.delete(name);
       run.end({ report, failure });
       await settled();

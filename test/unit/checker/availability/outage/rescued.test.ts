@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { FaultAccount } from '../../../../../src/checker/availability/fault-account.ts';
 import { rescuedByRelease } from '../../../../../src/checker/availability/outage/rescued.ts';
+import { listOf } from '../../../topology/listed-faults.ts';
 import { plan, victim } from '../../script-plan.ts';
 
 /** A fault at 10 s with `--away`, whose victim is replaced at 14 s and released at 18 s. */
@@ -18,10 +19,14 @@ function reason(
     releaseUs: 18e6,
   };
   const account = { fault, victims: [{ target, moments: { promotedUs } }] };
-  return rescuedByRelease({ plan, events: [] }, account as unknown as FaultAccount, {
-    fromUs: fromS * 1e6,
-    recoveredUs: recoveredS * 1e6,
-  });
+  return rescuedByRelease(
+    { plan, faultList: listOf(plan), events: [] },
+    account as unknown as FaultAccount,
+    {
+      fromUs: fromS * 1e6,
+      recoveredUs: recoveredS * 1e6,
+    },
+  );
 }
 
 test('an outage that lasted until the release proves no recovery', () => {

@@ -10,6 +10,7 @@ import type { EventBody } from '../../../../../src/model/event.ts';
 import type { ContainerState, PodState } from '../../../../../src/model/kube/pod.ts';
 import { providerTraits } from '../../../../../src/model/provider-traits.ts';
 import type { Clock } from '../../../../../src/platform/clock.ts';
+import { writeMarker } from '../../../../../src/platform/own-files.ts';
 import {
   type LinesContext,
   watchEventLines,
@@ -85,6 +86,7 @@ export function printingPods({ compress = false } = {}) {
   const { clock, pass } = manualClock();
   const path = mkdtempSync(join(tmpdir(), 'rkc-lines-'));
   onTestFinished(() => rmSync(path, { recursive: true, force: true }));
+  writeMarker(path);
   const recorder = openRecorder(clock, 0, { write() {}, close: async () => {} });
   const logs = new Map<string, ReturnType<typeof kubeletLog>>();
   const unreachable = new Set<string>();
