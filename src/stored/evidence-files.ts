@@ -29,6 +29,9 @@ const parts: readonly (readonly [string, (report: JudgedBy) => unknown])[] = [
   ['report.json#/environment/topology', ({ environment }) => environment.topology],
 ];
 
+/** A list that differs from this digest is not reported, but derived again from the evidence. */
+export const faultListPart = 'report.json#/faultList';
+
 /** The digests of a finished run's evidence, for report.json. */
 export function digestEvidence(reportDir: string, report: JudgedBy): readonly EvidenceFile[] {
   const own = new Set(ownFiles(reportDir));
@@ -53,7 +56,7 @@ export function changedEvidence(
   report: JudgedBy & { readonly evidence: readonly EvidenceFile[] },
   sha256: (path: string) => string,
 ): readonly string[] {
-  const recorded = report.evidence;
+  const recorded = report.evidence.filter(({ file }) => file !== faultListPart);
   const known = new Set(recorded.map(({ file }) => file));
   const added = evidenceFiles(reportDir).filter((file) => !known.has(file));
   // Each server has several files, whose names would fill the screen.

@@ -9,12 +9,11 @@ import { withFixesOf } from '../model/verdict/fix.ts';
 import { hiding } from '../redact/filter.ts';
 import { hideProbeSecrets, probeSecrets, redactProbeQueries } from '../redact/probe-secrets.ts';
 import { type Redact, redactEvent } from '../redact/redact.ts';
-import { changedEvidence } from './evidence-files.ts';
+import { changedEvidence, faultListPart } from './evidence-files.ts';
 import { migrateReport } from './migrate.ts';
 import { openDigests } from './stored-digests.ts';
 import { withStoredDisk } from './stored-disk.ts';
 import { readEvidence } from './stored-evidence.ts';
-import { faultListPart } from './stored-fault-list.ts';
 
 const remarkPrefixes = { changed: 'the evidence was changed: ', disk: 'nodes/: ' };
 

@@ -3,10 +3,8 @@ import { type FaultList, faultId } from '../model/fault-step.ts';
 import type { EvidenceFile, Report } from '../model/report.ts';
 import { topologyOf } from '../topology/catalogue.ts';
 import { asInjected, expandFaults } from '../topology/fault-list.ts';
-import { sha256OfValue } from './evidence-files.ts';
+import { faultListPart, sha256OfValue } from './evidence-files.ts';
 import { migrateReport } from './migrate.ts';
-
-export const faultListPart = 'report.json#/faultList';
 
 export function faultListDigest(list: FaultList): EvidenceFile {
   return { file: faultListPart, sha256: sha256OfValue(list) };

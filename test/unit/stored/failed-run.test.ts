@@ -10,6 +10,7 @@ import {
   saveFailedRun,
 } from '../../../src/stored/failed-run.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
+import { faultListDigest } from '../../../src/stored/stored-fault-list.ts';
 import { reportOf } from '../action/report.ts';
 
 const { plan, environment } = reportOf();
@@ -26,7 +27,8 @@ function failedRun(changes = {}) {
   const folder = openReportFolder(dir);
   folder.write('events.ndjson', '');
   const report = reportOf({ verdict: 'fail', ...changes });
-  folder.write('report.json', JSON.stringify({ ...report, evidence: digestEvidence(dir, report) }));
+  const evidence = [...digestEvidence(dir, report), faultListDigest(report.faultList)];
+  folder.write('report.json', JSON.stringify({ ...report, evidence }));
   saveFailedRun(stateDir, dir, { inputs: inputsOf(plan, source), reported });
   const takeOver = (given = {}) => {
     openKeepingFailedRun(stateDir, dir).useReserve();
