@@ -10,6 +10,7 @@ import { toolProgram } from '../../support/tool-program.ts';
 const plan = `apiVersion: redis-k8s-chaos/v1
 setup: {manifests: all.yaml, onlyRedis: true}
 workload: {rate: 60}
+faults: {crash: false}
 probes:
   - {name: home, url: "http://web/"}
 `;

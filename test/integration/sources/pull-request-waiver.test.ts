@@ -61,6 +61,7 @@ test.for([
       manifests: 'kv.yaml',
       'only-redis': 'true',
       clients: 'none',
+      crash: 'false',
       rate: '60',
     },
   });
