@@ -3,10 +3,11 @@
  * the commits of bench/real-fixes.yaml to the required check, and prints the table of all results in
  * the `--keep` folder. A fix is the base, and its parent is the change. `--clones` has a clone of each
  * publisher's repository. `--again` makes no run, and judges the kept reports with this checkout.
+ * `--held-out` takes the held-out harmless commits in place of the others, and counts their outcomes.
  */
 import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parse, parseDocument, stringify } from 'yaml';
 import { ownCli } from '../../bench/beside-release.ts';
@@ -19,8 +20,11 @@ import { judgeAgain } from '../../src/stored/judge-stored.ts';
 
 interface Commit {
   readonly commit: string;
-  readonly chart: string;
-  readonly values: object;
+  /** A key of `charts`. */
+  readonly chart?: string;
+  readonly values?: object;
+  /** A key of `manifests`, in place of a chart and its values. */
+  readonly manifests?: string;
   readonly crash?: false;
   /** For a fix. */
   readonly defect?: string;
@@ -28,31 +32,54 @@ interface Commit {
   readonly guided?: true;
   /** For a harmless commit. */
   readonly change?: string;
+  readonly baseDefect?: string;
+}
+
+interface Source {
+  readonly clone: string;
+  readonly path: string;
 }
 
 export const pinned: {
-  readonly charts: Readonly<Record<string, { readonly clone: string; readonly path: string }>>;
+  readonly charts: Readonly<Record<string, Source>>;
+  readonly manifests: Readonly<Record<string, Source>>;
   readonly fixes: readonly Commit[];
   readonly harmless: readonly Commit[];
+  readonly heldOut: readonly Commit[];
 } = parse(readFileSync(join(import.meta.dirname, '../../bench/real-fixes.yaml'), 'utf8'));
 
 const planPath = '.github/redis-chaos.yaml';
 const checkDeadlineMs = 3_600_000;
 
-/** Writes the chart of one revision, with the library chart of the same repository, and the values. */
-function checkOut(clones: string, { chart, values }: Commit, revision: string, dir: string): void {
-  const { clone = '', path = '' } = pinned.charts[chart] ?? {};
+export function sourceOf({ commit, chart = '', manifests = '' }: Commit): Source {
+  const source = pinned.charts[chart] ?? pinned.manifests[manifests];
+  if (!source) throw new Error(`${commit} names no pinned chart or manifests`);
+  return source;
+}
+
+/**
+ * Writes the manifests of one revision, or its chart with the library chart of the same repository
+ * and the values.
+ */
+function checkOut(clones: string, one: Commit, revision: string, dir: string): void {
+  const { clone, path } = sourceOf(one);
   const unpack = (from: string, to: string): void => {
     mkdirSync(to, { recursive: true });
     const archive = ['-C', join(clones, clone), 'archive', `${revision}:${from}`];
     execFileSync('tar', ['-xC', to], { input: execFileSync('git', archive, { maxBuffer: 1e8 }) });
   };
-  const chartDir = join(dir, path.slice(path.lastIndexOf('/') + 1));
+  if (one.manifests) {
+    // An overlay reads folders beside its own.
+    const [top = ''] = path.split('/');
+    unpack(top, join(dir, top));
+    return;
+  }
+  const chartDir = join(dir, basename(path));
   unpack(path, chartDir);
   const { dependencies = [] } = parse(readFileSync(join(chartDir, 'Chart.yaml'), 'utf8'));
   for (const { name } of dependencies)
     unpack(join(dirname(path), name), join(chartDir, 'charts', name));
-  writeFileSync(join(dir, 'values.yaml'), stringify(values));
+  writeFileSync(join(dir, 'values.yaml'), stringify(one.values));
 }
 
 function prepare(clones: string, one: Commit, dir: string, cli: string): void {
@@ -61,9 +88,12 @@ function prepare(clones: string, one: Commit, dir: string, cli: string): void {
   rmSync(dir, { recursive: true, force: true });
   checkOut(clones, one, one.defect ? one.commit : parent, base);
   checkOut(clones, one, one.defect ? parent : one.commit, change);
-  const chart = pinned.charts[one.chart]?.path.split('/').at(-1) ?? '';
+  const { path } = sourceOf(one);
+  const setup = one.manifests
+    ? ['--manifests', path]
+    : ['--chart', `./${basename(path)}`, '--values', 'values.yaml'];
   execFileSync('git', ['init', '--quiet'], { cwd: base });
-  const init = [cli, 'init', '--chart', `./${chart}`, '--values', 'values.yaml'];
+  const init = [cli, 'init', ...setup];
   execFileSync(process.execPath, init, { cwd: base, stdio: 'pipe' });
   const plan = parseDocument(readFileSync(join(base, planPath), 'utf8'));
   if (one.crash === false) plan.setIn(['faults', 'crash'], false);
@@ -151,14 +181,27 @@ export function outcomeOf({ signs }: Pick<Commit, 'signs'>, result: ChangeResult
     : 'blocked for another reason';
 }
 
-function rowOf(one: Commit, dir: string): string {
-  const file = join(dir, 'result.json');
-  const result: ChangeResult | null = existsSync(file)
-    ? JSON.parse(readFileSync(file, 'utf8'))
-    : null;
+function keptResult(keep: string, { commit }: Commit): ChangeResult | null {
+  const file = join(keep, commit, 'result.json');
+  return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : null;
+}
+
+/** Such as "3 held-out commits: 2 passed, 1 not run". */
+function countOf(label: string, commits: readonly Commit[], keep: string): string {
+  const counts = new Map<string, number>();
+  for (const one of commits) {
+    const result = keptResult(keep, one);
+    const outcome = result ? outcomeOf(one, result) : 'not run';
+    counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
+  }
+  const outcomes = [...counts].map(([outcome, count]) => `${count} ${outcome}`);
+  return `${commits.length} ${label}: ${outcomes.join(', ')}`;
+}
+
+function rowOf(one: Commit, result: ChangeResult | null): string {
   const why = result && (blocksOf(result).join(', ') || badgeOf(result));
   const cells = [
-    `${one.chart} ${one.commit}${one.guided ? ' †' : ''}`,
+    `${one.chart ?? one.manifests} ${one.commit}${one.guided ? ' †' : ''}`,
     one.defect ?? one.change,
     result ? outcomeOf(one, result) : 'not run',
     why ?? '',
@@ -176,13 +219,16 @@ export async function measureRealFixes(args: string[]): Promise<number> {
       keep: { type: 'string', default: 'reports/real-fixes' },
       jobs: { type: 'string', default: '1' },
       again: { type: 'boolean', default: false },
+      'held-out': { type: 'boolean', default: false },
       cli: { type: 'string', default: ownCli },
     },
   });
-  const all = [...pinned.fixes, ...pinned.harmless];
+  const all = values['held-out'] ? pinned.heldOut : [...pinned.fixes, ...pinned.harmless];
   const unknown = positionals.find((name) => !all.some(({ commit }) => commit === name));
   if (unknown || (!values.clones && !values.again)) {
-    console.error(`measure: ${unknown ? `no commit ${unknown} is pinned` : 'name --clones DIR'}`);
+    console.error(
+      `measure: ${unknown ? `no commit ${unknown} is pinned in this set` : 'name --clones DIR'}`,
+    );
     return 64;
   }
   const [keep, cli] = [resolve(values.keep), resolve(values.cli)];
@@ -200,6 +246,11 @@ export async function measureRealFixes(args: string[]): Promise<number> {
   };
   await Promise.all(Array.from({ length: values.again ? 1 : Number(values.jobs) }, work));
   console.log('| commit | defect or change | outcome | what blocks |\n|---|---|---|---|');
-  for (const one of all) console.log(rowOf(one, join(keep, one.commit)));
+  for (const one of all) console.log(rowOf(one, keptResult(keep, one)));
+  if (values['held-out']) {
+    const defective = all.filter(({ baseDefect }) => baseDefect);
+    console.log(`\n${countOf('held-out commits', all, keep)}`);
+    console.log(countOf('of them on a base with a known defect', defective, keep));
+  }
   return 0;
 }

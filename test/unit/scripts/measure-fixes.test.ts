@@ -1,13 +1,37 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { measureRealFixes, outcomeOf, pinned } from '../../../scripts/measure/real-fixes.ts';
+import {
+  measureRealFixes,
+  outcomeOf,
+  pinned,
+  sourceOf,
+} from '../../../scripts/measure/real-fixes.ts';
 import { openWorkspace } from '../../support/run-tool.ts';
 
 test('each pinned commit names a chart, and each fix its signs', () => {
   for (const { commit, chart } of [...pinned.fixes, ...pinned.harmless])
     expect([typeof commit, chart in pinned.charts]).toEqual(['string', true]);
   expect(pinned.fixes.filter(({ signs }) => !signs?.length)).toEqual([]);
+});
+
+test('twenty harmless commits are held out, and half have a base with a known defect', () => {
+  const { heldOut, fixes, harmless } = pinned;
+  expect(heldOut).toHaveLength(20);
+  expect(heldOut.filter(({ baseDefect }) => baseDefect).length).toBeGreaterThanOrEqual(10);
+  for (const { commit, change, defect, chart, values } of heldOut) {
+    expect([typeof commit, typeof change, defect]).toEqual(['string', 'string', undefined]);
+    expect(Boolean(values)).toBe(Boolean(chart));
+  }
+  const ids = [...fixes, ...harmless, ...heldOut].map(({ commit }) => commit);
+  expect(new Set(ids).size).toBe(ids.length);
+});
+
+test('the held-out commits are from four or more repositories that supply no other harmless one', () => {
+  const clonesOf = (commits) => new Set(commits.map((one) => sourceOf(one).clone));
+  const clones = clonesOf(pinned.heldOut);
+  expect(clones.size).toBeGreaterThanOrEqual(4);
+  expect([...clones.intersection(clonesOf(pinned.harmless))]).toEqual([]);
 });
 
 const failing = (stage, id) => ({
@@ -40,5 +64,24 @@ test('the table has the kept results, and a run needs the clones', async () => {
   expect([first, second]).toEqual([
     expect.stringContaining('| caught | topology-formed |'),
     expect.stringContaining('| not run |'),
+  ]);
+});
+
+test('the held-out commits are taken only on request, and counted on their own', async () => {
+  using workspace = openWorkspace('unused');
+  const defective = pinned.heldOut.filter(({ baseDefect }) => baseDefect);
+  const [{ commit }] = defective;
+  mkdirSync(join(workspace.dir, commit));
+  const result = failing('fresh-install', 'topology-formed');
+  writeFileSync(join(workspace.dir, commit, 'result.json'), JSON.stringify(result));
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  vi.spyOn(console, 'error').mockImplementation(() => {});
+  const again = ['--again', '--keep', workspace.dir];
+  expect(await measureRealFixes([commit, ...again])).toBe(64);
+  log.mockClear();
+  expect(await measureRealFixes(['--held-out', ...again])).toBe(0);
+  expect(log.mock.calls.flat().slice(1 + pinned.heldOut.length)).toEqual([
+    '\n20 held-out commits: 1 blocked, 19 not run',
+    `${defective.length} of them on a base with a known defect: 1 blocked, ${defective.length - 1} not run`,
   ]);
 });
