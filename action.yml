@@ -375,6 +375,8 @@ outputs:
     description: 'absolute path of the step''s result as a pull request''s comment: report-dir/comment.md, or a temporary file when the step wrote no report'
   changed:
     description: 'with base: false when Redis is unchanged and nothing ran, otherwise true'
+  comparison:
+    description: 'with base: better, same or worse than the base, or not-shown for a failure that was not shown to be the change''s; blank without an answer'
   upgrade-verdict:
     description: 'with base: the verdict of the upgrade, or skipped'
   base-commit:

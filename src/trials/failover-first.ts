@@ -71,7 +71,7 @@ export function isOfFailover({ faultId, faultIds }: Finding): boolean {
 
 /** A rollout's run has one step. The failover before it hits the old files, and counts for nobody. */
 export function stepsOfRollout({ report }: Reported): StepOf {
-  const hasFailover = report.faults[0]?.name === defaultFault;
+  const hasFailover = report.faultList.steps[0]?.fault === defaultFault;
   return (id) => (hasFailover && isFirst(id) ? null : { step: rolloutStep, rank: 1 });
 }
 

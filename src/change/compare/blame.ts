@@ -103,7 +103,9 @@ export function blame(change: readonly Outcome[], control: readonly Outcome[] | 
   // A rollout stops the base's pods on both sides, so it cannot show a cure.
   const isCured = (one: SeenFailure) =>
     one.step !== rolloutStep &&
-    controls.every(has(one)) && counted.length > 0 && !counted.some(hides(one));
+    controls.every(has(one)) &&
+    counted.length > 0 &&
+    !counted.some(hides(one));
   const stateOf = (one: SeenFailure): ComparedFailure['state'] => {
     if (!failures.includes(one)) return isCured(one) ? 'cured' : 'old';
     if (isOld(one)) return 'old';

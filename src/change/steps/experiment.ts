@@ -73,12 +73,13 @@ export async function judgeExperiment(
     const { verdict, checks } =
       side === 'base' ? trial.report : withoutWaived(trial.report, ruling);
     const open = checks.filter((one) => one.verdict === 'inconclusive' && !one.expectedRed);
+    const failures = hasVerdict ? failuresIn({ ...trial.report, checks }, stepOf) : [];
     samples[side].push({
       trial,
       ruling,
-      failures: hasVerdict ? failuresIn({ ...trial.report, checks }, stepOf) : [],
+      failures,
       open: open.map(({ id }) => id),
-      isDecided: hasVerdict && verdict !== 'inconclusive' && !open.some(isStalled),
+      isDecided: hasVerdict && (verdict === 'pass' || failures.length > 0) && !open.some(isStalled),
       isRepeat: trial.report.environment.secondRun !== undefined,
     });
   }
@@ -153,13 +154,13 @@ export async function judgeExperiment(
       );
     const violations = samples.change.flatMap((one) => one.ruling.violations);
     const findings = suspects.map(({ finding }) => finding);
-    const ways = await waysAfter({ findings, violations, stage, isBlamed }, context);
+    const ways = await waysAfter(
+      { findings, violations, stage, isBlamed },
+      context.change,
+      context.linted?.result,
+    );
     block = { ...block, isBlamed, waysThrough: [...ways, ...block.waysThrough] };
-  } else if (
-    verdict === 'inconclusive' &&
-    report.reasons.length === 0 &&
-    isBlocking(verdict, context)
-  )
+  } else if (verdict === 'inconclusive' && suspects.length > 0 && isBlocking(verdict, context))
     block = blockAfter(verdict, 'the runs that should tell whose failure this is are inconclusive');
   return { block, trial, baseFailsAt };
 }

@@ -26,7 +26,6 @@ import type { Source } from '../../source/source.ts';
 import { idsOf } from '../../trials/trial.ts';
 import type { Change, Side } from '../change.ts';
 import type { ChangeRun, UnblockingAdvice } from '../result.ts';
-import type { LintedChange } from './lint-change.ts';
 import { entriesFor, entriesOfPlan } from './waivers.ts';
 
 interface Blocking {
@@ -39,13 +38,11 @@ interface Blocking {
 /** The way through for the failures of a run. */
 export async function waysAfter(
   { findings, violations, stage, isBlamed }: Blocking,
-  {
-    change: { head, base },
-    linted,
-  }: { readonly change: Change; readonly linted: LintedChange | null },
+  { head, base }: Change,
+  result: LintResult | undefined,
 ): Promise<readonly UnblockingAdvice[]> {
   const unwaivable = idsOf(findings.filter((one) => violations.includes(one)));
-  if (unwaivable !== '' || 'error' in head || !linted) {
+  if (unwaivable !== '' || 'error' in head || !result) {
     const why = unwaivable && `A consistency violation (${unwaivable}) cannot be waived. `;
     return [
       {
@@ -53,7 +50,6 @@ export async function waysAfter(
       },
     ];
   }
-  const { result } = linted;
   const rules =
     stage === 'upgrade'
       ? predictingRules([...result.findings, ...result.suppressed], head.source)

@@ -11,7 +11,6 @@ const plan = `setup: {manifests: redis.yaml, onlyRedis: true}
 provider: {name: embedded}
 workload: {rate: 60, clients: [none]}
 faults: {failovers: 1}
-assert: {blockRegressions: true}
 `;
 
 test('the check blocks a change that removes the handover and triples the timeout', {

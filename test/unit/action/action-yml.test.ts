@@ -80,6 +80,7 @@ test('every released input and output is still there', () => {
     'summary-file',
     'comment-file',
     'changed',
+    'comparison',
     'upgrade-verdict',
     'base-commit',
     'history-dir',

@@ -36,7 +36,12 @@ test.each<[string, Files]>([
   const { outcome, faults, outputs, log, comment } = await pullRequest(shop, changes);
   expect(comment).toMatch(/^## ✅ Pass: Redis is unchanged\n/);
   expect([outcome, faults]).toEqual(['success', []]);
-  expect(outputs).toEqual({ verdict: 'pass', changed: 'false', 'upgrade-verdict': 'skipped' });
+  expect(outputs).toEqual({
+    verdict: 'pass',
+    changed: 'false',
+    comparison: 'same',
+    'upgrade-verdict': 'skipped',
+  });
   expect(log).toMatch(/^::notice .*no run/m);
 });
 
@@ -52,7 +57,12 @@ test('a change to Redis is linted, failed over and upgraded from the base', asyn
     load: { rate: 60 },
     reportDir: 'report/upgrade',
   });
-  expect(outputs).toEqual({ verdict: 'pass', changed: 'true', 'upgrade-verdict': 'pass' });
+  expect(outputs).toEqual({
+    verdict: 'pass',
+    changed: 'true',
+    comparison: 'same',
+    'upgrade-verdict': 'pass',
+  });
 });
 
 test('a set-up that moves is upgraded from where the base has it', async () => {
@@ -125,10 +135,10 @@ describe('a failure', () => {
   const failed = (id: 'topology-formed' | 'upgrade-accepted') =>
     reportOf({ verdict: 'fail', checks: [findingOf({ id, verdict: 'fail' })] });
 
-  test('of the first run ends the step', async () => {
+  test('of the fresh install and its repeat ends the step', async () => {
     const reports = [failed('topology-formed')];
     const { outcome, faults } = await pullRequest(shop, related, { reports });
-    expect([outcome, faults]).toEqual(['failure', ['master-delete']]);
+    expect([outcome, faults]).toEqual(['failure', ['master-delete', 'master-delete']]);
   });
 
   test.each([
@@ -252,8 +262,10 @@ test('only a plan that allows more gets a warning', async () => {
   const loose = { ...shop, 'plan.yaml': `${plan}assert: {outageBudget: 40s, loss: any}\n` };
   const { outcome, log } = await pullRequest(strict, loose);
   expect(outcome).toBe('success');
-  expect(log).toMatch(/^::warning .*file=plan.yaml.*window to any; assert.outageBudget is raised/m);
-  expect((await pullRequest(loose, strict)).log).not.toContain('assertions changed');
+  expect(log).toMatch(/^::warning .*file=plan.yaml.*changes assert.outageBudget, assert.loss/m);
+  expect((await pullRequest(loose, strict)).log).not.toContain('plan changed');
+  const narrow = { ...shop, 'plan.yaml': `${plan}faults: {claims: [all]}\n` };
+  expect((await pullRequest(shop, narrow)).log).toContain('because it changes faults.claims');
 });
 
 test('an upgrade that changes the password runs without the client libraries', async () => {
@@ -304,4 +316,18 @@ test('a master outside the cluster ends the check, even if inconclusive runs are
   const { outcome, runs, comment } = await pullRequest(shop, related, { reports, inputs });
   expect([outcome, runs.length]).toEqual(['failure', 1]);
   expect(comment.split('\n')[0]).toContain('192.0.2.1');
+});
+
+test.each([
+  ['changes no Redis passes without a run', { 'README.md': 'Shop' }, []],
+  [
+    'changes Redis is rolled onto the branch',
+    { 'deploy/redis.yaml': redis.replace('appendonly no', 'hz 30') },
+    both,
+  ],
+])('in a merge queue behind a change of Redis, a pull request that %s', async (_, own, faults) => {
+  const ahead = { 'deploy/redis.yaml': redis.replace('appendonly no', 'hz 20') };
+  const step = await pullRequest(shop, own, { ahead });
+  expect([step.outcome, step.faults]).toEqual(['success', faults]);
+  if (faults.length > 0) expect(step.runs[1].setup.manifests).toContain(base);
 });

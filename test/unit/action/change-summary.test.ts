@@ -24,10 +24,10 @@ test.skipIf(!hasHelm)('a blocked change names the changed value and its line', a
     { 'prod.yaml': 'other: 20Gi\nsize: 20Gi\n' },
   );
   expect(summary.match(/^#.*/gm)).toEqual([
-    '## ❌ Fail: lint finds that this change harms the running set-up',
+    '## ❌ Fail: worse than the base; lint finds that this change harms the running set-up',
+    '### How to proceed',
     '### What changed',
     '### Why',
-    '### How to proceed',
   ]);
   expect(summary).toContain('storage: 8Gi → 20Gi, at prod.yaml:2');
   expect(summary).toMatch(/\*\*Fix:.* At prod.yaml:2/);

@@ -32,6 +32,7 @@ test('every output is set from the report; promotion counts from the containerâ€
   const ofStep = [
     'comment-file',
     'changed',
+    'comparison',
     'upgrade-verdict',
     'base-commit',
     'history-dir',

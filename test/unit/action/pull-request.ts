@@ -28,8 +28,10 @@ export const redis = readFileSync(
 
 interface Options {
   readonly inputs?: Readonly<Record<string, string>>;
-  /** What the runs end with, in order; by default they pass. */
+  /** What the fresh installs and the upgrades end with; by default they pass, as the base does. */
   readonly reports?: readonly Report[];
+  /** In a merge queue: what the pull requests ahead change. */
+  readonly ahead?: Files;
   /** The error that ends the upgrade. */
   readonly failure?: Error;
   /** The events of the installs that only try routes, in order. */
@@ -59,11 +61,18 @@ export async function pullRequest(before: Files, changes: Files, options: Option
   git('init', '-b', 'main');
   commit({ [workflow]: 'plan: plan.yaml\n', ...before });
   git('checkout', '-b', 'pull');
+  if (options.ahead) commit(options.ahead);
+  const ahead = git('rev-parse', 'HEAD').toString().trim();
   if (Object.keys(changes).length > 0) commit(changes);
-  git('clone', '--depth=1', '-b', 'pull', `file://${origin}`, workspace);
+  git('clone', '--depth=2', '-b', 'pull', `file://${origin}`, workspace);
   git('clone', '--depth=1', '-b', 'main', `file://${origin}`, join(workspace, base));
 
-  vi.stubEnv('GITHUB_EVENT_NAME', 'pull_request');
+  vi.stubEnv('GITHUB_EVENT_NAME', options.ahead ? 'merge_group' : 'pull_request');
+  if (options.ahead) {
+    const event = join(runner.dir, 'event.json');
+    writeFileSync(event, JSON.stringify({ merge_group: { base_sha: ahead } }));
+    vi.stubEnv('GITHUB_EVENT_PATH', event);
+  }
   vi.stubEnv('GITHUB_WORKFLOW_REF', `org/shop/${workflow}@refs/pull/1/merge`);
   runner.with({ plan: 'plan.yaml', base, ...options.inputs });
   const runs: Plan[] = [];
@@ -82,7 +91,7 @@ export async function pullRequest(before: Files, changes: Files, options: Option
       writeEvents(one.reportDir, events);
       return ran;
     }
-    const report = options.reports?.[runs.length] ?? reportOf();
+    const report = options.reports?.[Number(kind === 'upgrade')] ?? reportOf();
     runs.push(one);
     return { ...ran, report, failure: (kind === 'upgrade' && options.failure) || null };
   };

@@ -7,7 +7,7 @@ import { pullRequest, redis } from './pull-request.ts';
 const hasHelm = (await findOnPath('helm', process.env)) !== null;
 
 /** Helm packs the dependency, so its template is no file of the user's chart. */
-async function wayThrough(annotations: string): Promise<string | undefined> {
+async function wayThrough(annotations: string, inPlan = ''): Promise<string | undefined> {
   const files = {
     'plan.yaml': 'setup: {chart: shop, values: [prod.yaml]}\n',
     'prod.yaml': "kv: {aof: 'no'}\n",
@@ -19,7 +19,10 @@ async function wayThrough(annotations: string): Promise<string | undefined> {
       .replace('appendonly no', 'appendonly {{ .Values.aof }}')
       .replace('StatefulSet\nmetadata: {', `$&annotations: ${annotations}, `),
   };
-  const { comment } = await pullRequest(files, { 'prod.yaml': "kv: {aof: 'yes'}\n" });
+  const { comment } = await pullRequest(files, {
+    'prod.yaml': "kv: {aof: 'yes'}\n",
+    'plan.yaml': files['plan.yaml'] + inPlan,
+  });
   return comment?.split('How to proceed')[1];
 }
 
@@ -30,9 +33,11 @@ describe.skipIf(!hasHelm)('for a packaged subchart, the step', { timeout: 60_000
     expect(text).toContain('kv:\n  redis:\n    annotations:\n      redis-k8s-chaos/lint-ignore:');
   });
 
-  test('says that no value serves, and prints nothing to paste', async () => {
+  test('prints a waiver for the plan if no value serves, which lets the change through', async () => {
     const text = await wayThrough('{}');
-    expect(text).toContain('No value of the chart was found');
-    expect(text).not.toMatch(/```|templates/);
+    expect(text).toContain('No value of the chart can carry the waiver');
+    const [, snippet] = /```yaml\n(.*?)```/s.exec(text);
+    expect(snippet).toBe('assert:\n  acceptRegression: appendonly-switched-on\n');
+    expect(await wayThrough('{}', snippet)).toBeUndefined();
   });
 });

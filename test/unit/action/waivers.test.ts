@@ -1,4 +1,5 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import * as reviews from '../../../src/change/steps/reviewed-report.ts';
 import { applyWaivers, predictedCauses } from '../../../src/change/steps/waivers.ts';
 import { compose } from '../../../src/checker/compose.ts';
 import { releaseRules } from '../../../src/lint/rules/release.ts';
@@ -110,11 +111,32 @@ describe('a waiver', () => {
     expect(step.comment).toContain('Run the check again');
   });
 
-  test('does not cover the fresh install', async () => {
-    const head = files(tuned, 'data-kept (agreed)');
-    const step = await pullRequest(files(redis), head, { reports: [reportWith(emptied)] });
+  test.each([
+    ['a new failure', {}, 'Fix the change.'],
+    ['a failure without a control', { 'load-images': 'web:pr' }, 'Cure this, or accept it'],
+  ])('that is printed for %s of the fresh install lets it through', async (_, inputs, opening) => {
+    const options = { reports: [reportWith(emptied)], inputs };
+    const { outcome, comment } = await pullRequest(files(redis), files(tuned), options);
+    expect([outcome, comment.includes(opening)]).toEqual(['failure', true]);
+    const line = /lint-ignore: "(.*)"/.exec(comment)[1].replace('REASON', 'agreed');
+    const step = await pullRequest(files(redis), files(tuned, line), options);
+    expect([step.outcome, step.outputs.comparison]).toEqual(['success', 'worse']);
+  });
+
+  test('of a rule does not cover the fresh install', async () => {
+    const options = { reports: [reportWith(emptied)] };
+    expect((await pullRequest(files(redis), files(withAof, rule), options)).outcome).toBe(
+      'failure',
+    );
+  });
+
+  test('is not offered for a new consistency violation', async () => {
+    const twice = failed('no-duplicates', 'retried-write');
+    vi.spyOn(reviews, 'findingsWithLossAllowed').mockReturnValue([twice]);
+    const head = files(tuned, 'no-duplicates (agreed)');
+    const step = await pullRequest(files(redis), head, { reports: [reportWith(twice)] });
     expect(step.outcome).toBe('failure');
-    expect(step.comment).toContain('a waiver covers only the upgrade');
+    expect(step.comment).toContain('A consistency violation (no-duplicates) cannot be waived');
   });
 
   test('of a refused change says that the rollout was not tested', async () => {

@@ -5,7 +5,6 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { checkAgainstRef } from '../../../src/change/against-ref.ts';
 import { writeChangePage } from '../../../src/change/change-page.ts';
 import { changeLines } from '../../../src/change/result-text.ts';
-import { applyWaivers } from '../../../src/change/steps/waivers.ts';
 import { freshInstall } from '../../../src/checker/structure/fresh-install.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
@@ -38,7 +37,7 @@ function outcome(...failures) {
   return { verdict: checks[0]?.verdict ?? 'pass', checks, faults: [faultOf({})] };
 }
 
-/** @param outcomes by the kind of run, in order; further runs pass */
+/** @param outcomes by the kind of run, in order; the last one repeats, and without any a run passes */
 async function check(
   outcomes,
   {
@@ -55,13 +54,16 @@ async function check(
   const ended = { beside: Promise.withResolvers(), 'fresh-install': Promise.withResolvers() };
   async function run(order, { onFirstFault, launch }) {
     const { plan } = order;
-    const kind = launch ? kindOf(order) : 'beside';
-    places.push([basename(process.cwd()), relative(work, plan.reportDir)]);
+    const isEarly = !launch && basename(plan.reportDir) === 'upgrade';
+    const kind = isEarly ? 'beside' : kindOf(order);
+    places.push([basename(order.cwd ?? process.cwd()), relative(work, plan.reportDir)]);
     kinds.push(kind);
     const folder = openReportFolder(plan.reportDir);
     onFirstFault?.({ freshInstall: freshInstall([]), ...installed });
-    if (jobs > 1 && kind !== first) await ended[first].promise;
-    const report = reportOf({ ...(outcomes[kind]?.shift() ?? outcome()), plan });
+    if (jobs > 1 && kind !== first && kinds.length <= 2) await ended[first].promise;
+    const own =
+      outcomes[basename(plan.reportDir).startsWith('base-restart') ? 'restart' : kind] ?? [];
+    const report = reportOf({ ...((own.length > 1 ? own.shift() : own[0]) ?? outcome()), plan });
     folder.write('report.json', JSON.stringify(report));
     folder.write('report.html', '<body>\n<main>\n<h1>');
     folder.write('summary.md', `## ${report.verdict}`);
@@ -93,18 +95,20 @@ const lostRoute = (name) => ({
 const old = lostRoute('web');
 const unapplied = { id: 'settings-applied' };
 
-test("the base's run reads the base's folder in this process, and reports into the head's", async () => {
+test("the base runs in its own folder, reports into the head's, and repeats go side by side", async () => {
   const result = await check({ 'fresh-install': [outcome(old)] }, { jobs: 2 });
-  expect(result.kinds).toEqual(['fresh-install', 'beside', 'control']);
   expect(result.places).toEqual([
     ['work', 'report'],
     ['work', 'report/upgrade'],
     ['base', 'report/base'],
+    ['work', 'report/fresh-install-2'],
+    ['base', 'report/base-2'],
+    ['base', 'report/base-3'],
   ]);
 });
 
 test('the reason opens with what an inconclusive run decided, unless a failure was taken out', async () => {
-  const open = await check({ 'fresh-install': [decidedButStalled, decidedButStalled] });
+  const open = await check({ 'fresh-install': [decidedButStalled] });
   expect(open.reason).toBe(
     'no acknowledged write was lost, but the test of a fresh install is inconclusive',
   );
@@ -138,7 +142,6 @@ describe('a worse failover', () => {
     'fresh-install': [reported, { kind: 'setting-finding', finding, isLinted: true }],
     upgrade: [reported],
   };
-  const on = 'blockRegressions: true';
   function compared([base, head], request = {}, given = events) {
     writeFileSync('../base/own.yaml', `assert: {${base}}`);
     writeFileSync('own.yaml', `assert: {${head}}`);
@@ -153,12 +156,8 @@ describe('a worse failover', () => {
       ),
     );
 
-  test.each([
-    [on, on],
-    [on, ''],
-    ['', on],
-  ])('blocks with {%s} in the base and {%s} in the change, and adds no run', async (...plans) => {
-    const result = await compared(plans);
+  test.each(['', 'blockRegressions: false'])('blocks with {%s}, and adds no run', async (plan) => {
+    const result = await compared([plan, plan]);
     expect(result).toMatchObject({
       blocks: true,
       verdict: 'fail',
@@ -169,26 +168,26 @@ describe('a worse failover', () => {
     expect(read('report/comment.md')).toContain('now break masterauth-missing');
   });
 
-  test('is a warning in the headline of a plan without the field', async () => {
-    expect((await compared(['', ''])).blocks).toBe(false);
-    expect(read('report/index.html')).toContain('PASS, with a worse failover');
-    expect((await compared(['', ''], { failOn: 'warning' })).blocks).toBe(true);
+  test('needs no repeat of a failed run', async () => {
+    const failing = { 'fresh-install': [outcome(old)] };
+    const result = await check(failing, { events: { ...events, control: [reported] } });
+    expect(result).toMatchObject({ comparison: 'worse', kinds: ['fresh-install', 'control'] });
   });
 
   test('is none if the base breaks the rule too', async () => {
     const same = { ...events, upgrade: events['fresh-install'] };
-    expect((await compared([on, on], {}, same)).failover.regressions).toEqual([]);
+    expect((await compared(['', ''], {}, same)).failover.regressions).toEqual([]);
   });
 
   test('passes with a waiver, until the base has that waiver too', async () => {
     waive('redis.yaml', 'failover-regressed');
-    const { blocks, notes } = await compared([on, on]);
+    const { blocks, notes } = await compared(['', '']);
     expect([blocks, notes.find(({ isWaiver }) => isWaiver).text]).toEqual([
       false,
       expect.stringContaining('now break masterauth-missing'),
     ]);
     waive('../base/redis.yaml', 'failover-regressed');
-    const again = await compared([on, on]);
+    const again = await compared(['', '']);
     expect(again.waysThrough[0].snippet.text).toContain('failover-regressed (REASON)');
   });
 
@@ -198,7 +197,7 @@ describe('a worse failover', () => {
     ['earlier', 'planned', false],
     ['', 'REASON', true],
   ])('with the reason "%s" in the base plan and "%s" in the change, blocks: %s', async (...row) => {
-    const planOf = (reason) => (reason ? `${on}, acceptRegression: ${reason}` : on);
+    const planOf = (reason) => (reason ? `acceptRegression: ${reason}` : '');
     expect((await compared([planOf(row[0]), planOf(row[1])])).blocks).toBe(row[2]);
   });
 
@@ -210,105 +209,157 @@ describe('a worse failover', () => {
   });
 });
 
+const headline = () => read('report/comment.md').split('\n')[0];
+const inRollout = (...failures) => ({
+  ...outcome(...failures),
+  faults: [{ ...faultOf({}), name: 'upgrade' }],
+});
+
 describe('a fresh install that fails', () => {
   test('for a defect of the base goes on to the upgrade, and is no plain pass', async () => {
-    const result = await check({
-      'fresh-install': [outcome(old)],
-      control: [outcome(old)],
-      upgrade: [outcome(old)],
+    const result = await check({ 'fresh-install': [outcome(old)], control: [outcome(old)] });
+    expect(result).toMatchObject({
+      blocks: false,
+      comparison: 'same',
+      kinds: ['fresh-install', 'control', 'upgrade'],
     });
-    expect(result).toMatchObject({ blocks: false, kinds: ['fresh-install', 'control', 'upgrade'] });
-    expect(read('report/index.html')).toContain(
-      '"verdict lossy">PASS, with an old defect, partly untested',
+    expect(headline()).toMatch(/Pass, with an old defect, partly untested.*: the same as the base/);
+    expect(read('report/comment.md')).toMatch(
+      /cannot get worse: routes-kept in master-delete.*nothing can block in process-kill/s,
     );
   });
 
-  const outage = { id: 'outage-within-budget', cause: { id: 'slow-failure-detection' } };
+  test('for a new defect is worse than the base, with its counts', async () => {
+    const outage = { id: 'outage-within-budget', neededBudgetMs: 32_200 };
+    const { waysThrough } = await check({ 'fresh-install': [outcome(outage)] });
+    expect(headline()).toContain(
+      'worse than the base: it fails outage-within-budget in master-delete (2 of 2 runs with the change, 0 of 3 of the base)',
+    );
+    expect(waysThrough.map(({ text }) => text)).toEqual([
+      expect.stringMatching(/^Fix the change/),
+      expect.stringContaining('assert.outageBudget in the plan to 33s'),
+    ]);
+  });
 
-  test('for an outage over its budget blocks like a new defect, and names the budget', async () => {
-    const result = await check({
-      'fresh-install': [outcome({ ...outage, neededBudgetMs: 32_200 })],
-      control: [outcome({ ...outage, neededBudgetMs: 31_300 })],
+  test('only once is not shown to be the change', async () => {
+    const result = await check({ 'fresh-install': [outcome(old), outcome()] });
+    expect(result).toMatchObject({ blocks: false, comparison: 'not-shown' });
+    expect(headline()).toContain('(1 of 2 runs with the change, 0 of 1 of the base)');
+  });
+
+  const unformed = { ...outcome({ id: 'topology-formed' }), faults: [] };
+
+  test('after it has repaired the start is better than the base, and has no upgrade', async () => {
+    const result = await check({ 'fresh-install': [outcome(old)], control: [unformed] });
+    expect(result).toMatchObject({
+      blocks: false,
+      comparison: 'better',
+      upgradeVerdict: 'skipped',
     });
-    expect(result).toMatchObject({ blocks: true, kinds: ['fresh-install'] });
-    expect(result.waysThrough[0].text).toContain('assert.outageBudget in the plan to 33s');
+    expect(result.kinds).toEqual(['fresh-install', 'control', 'control', 'control']);
+    expect(headline()).toContain('it cures topology-formed in install');
   });
 
-  test('for an old outage that no budget would accept goes on, as does the upgrade', async () => {
-    const long = outcome({ ...outage, neededBudgetMs: 32_200 });
-    const runs = { 'fresh-install': [outcome(outage)], control: [long], upgrade: [long] };
-    expect(await check(runs)).toMatchObject({ blocks: false, upgradeVerdict: 'pass' });
-  });
-
-  const unknown = { id: 'promotion' };
-  const unformed = {
-    ...outcome({ id: 'topology-formed', cause: { id: 'container-crashes' } }),
-    faults: [],
-  };
+  const unknown = outcome({ id: 'promotion' });
   // biome-ignore format: one case in each line
   test.each([
-    ['a base that passes', outcome(old), outcome()],
-    ['a base without a verdict', outcome(old), outcome({ ...old, verdict: 'inconclusive' })],
-    ['a further check', outcome(old, { ...old, id: 'app-survives' }), outcome(old)],
-    ['another subject', outcome(lostRoute('worker')), outcome(old)],
     ['another cause', outcome({ ...old, cause: { id: 'route-follows-late' } }), outcome(old)],
-    ['another object', outcome({ ...old, fix: { summary: '', place: { object: 'Service new' } } }), outcome(old)],
-    ['an unknown cause', outcome(unknown), outcome(unknown)],
+    ['an unknown cause', unknown, unknown],
     ['a set-up that never forms', unformed, unformed],
-    ['an image that both sides share', outcome(old), outcome(old), { provider: 'kind', loadImages: ['web:pr'] }],
-    ['a flag that changes both sides', outcome(old), outcome(old), { images: [{ from: 'redis:8', to: 'redis:7' }] }],
-  ])('blocks with %s', async (_, head, base, values = {}) => {
-    const result = await check({ 'fresh-install': [head], control: [base] }, { values });
-    expect(result).toMatchObject({ blocks: true, reason: 'the test of a fresh install fails' });
+  ])('as the base does passes, with %s', async (_, head, base) => {
+    const result = await check({ 'fresh-install': [head], control: [base] });
+    expect(result).toMatchObject({ blocks: false, comparison: 'same' });
+  });
+
+  // biome-ignore format: one case in each line
+  test.each([
+    ['a further check', outcome(old, { ...old, id: 'app-survives' }), 'worse'],
+    ['another subject', outcome(lostRoute('worker')), 'worse'],
+    ['an image that both sides share', outcome(old), 'not-shown', { provider: 'kind', loadImages: ['web:pr'] }],
+    ['a flag that changes both sides', outcome(old), 'not-shown', { images: [{ from: 'redis:8', to: 'redis:7' }] }],
+  ])('blocks with %s', async (_, head, comparison, values = {}) => {
+    const result = await check({ 'fresh-install': [head], control: [outcome(old)] }, { values });
+    expect(result).toMatchObject({ blocks: true, comparison, reason: 'the test of a fresh install fails' });
+    expect(read('report/comment.md').includes('Fix the change')).toBe(comparison === 'worse');
+  });
+
+  test('beside an undecided base is inconclusive', async () => {
+    const control = [outcome({ ...old, verdict: 'inconclusive' })];
+    const result = await check({ 'fresh-install': [outcome(old)], control });
+    expect(result).toMatchObject({
+      blocks: true,
+      verdict: 'inconclusive',
+      comparison: 'not-shown',
+    });
   });
 
   test.each([
-    ['redis-server --dir /data --save 900 1 --hz 20', false],
-    ['redis-server --dir /data --save ""', true],
-    ['redis-server --dir /tmp --save 900 1', true],
-    ['rm -r /data/*; redis-server --dir /data --save 900 1', true],
-  ])('for an old loss of data, with the start %s, blocks: %s', async (start, blocks) => {
-    const text = read('../base/redis.yaml');
-    const startingWith = (script) =>
-      text.replace(/(args|command): .*--dir.*/, `command: [sh, -c, '${script} | cat']`);
-    writeFileSync('../base/redis.yaml', startingWith('redis-server --dir /data --save 900 1'));
-    writeFileSync('redis.yaml', startingWith(start));
-    const loss = outcome({ id: 'data-kept', cause: { id: 'killed-after-grace-period' } });
-    expect(await check({ 'fresh-install': [loss], control: [loss] })).toMatchObject({
-      blocks,
-      changed: true,
-    });
-  });
-
-  test('excuses no new failure of the upgrade', async () => {
-    const result = await check({
-      'fresh-install': [outcome(old)],
-      control: [outcome(old)],
-      upgrade: [outcome(old, unapplied)],
-    });
-    expect(result).toMatchObject({ blocks: true, upgradeVerdict: 'fail' });
-  });
-
-  test('excuses no consistency violation', () => {
-    const report = reportOf(
-      outcome({ id: 'counter-continuity', cause: { id: 'x' }, contradiction: 'sure' }),
+    ['passes', outcome(), false],
+    ['fails as the base does', outcome(old), true],
+  ])('or not decides a new error of lint: it %s', async (_, head, blocks) => {
+    edit("--hz, '20'", '--bind, 127.0.0.1');
+    const result = await check({ 'fresh-install': [head], control: [head] });
+    expect(result.lint.findings).toContainEqual(
+      expect.objectContaining({ severity: 'error', blocks }),
     );
-    const verdictWith = (remaining) =>
-      applyWaivers(report, {
-        waivers: [],
-        untestable: [],
-        oldFailures: report.checks,
-        withLossAllowed: () => remaining,
-      }).verdict;
-    expect([verdictWith(report.checks), verdictWith([])]).toEqual(['fail', 'pass']);
+    expect(result.blocks).toBe(blocks);
+  });
+
+  test('has a comment of at most 300 words outside its folds, which says how to proceed', async () => {
+    const message = 'word '.repeat(150);
+    const warnings = ['a', 'b', 'c'].map((id) => ({ id, message, evidence: [] }));
+    const failure = { ...old, headline: message, why: message, observed: message };
+    await check({ 'fresh-install': [{ ...outcome(failure), warnings }] });
+    const open = read('report/comment.md').replaceAll(/<\/summary>.*?<\/details>/gs, '');
+    expect(open.split(/\s+/).length).toBeLessThanOrEqual(300);
+    expect(open.match(/^###.*/m)[0]).toBe('### How to proceed');
+    expect(read('report/comment.md')).toContain(message);
+  });
+});
+
+describe('a rollout that fails', () => {
+  const loss = inRollout({ id: 'counter-continuity' });
+
+  test('as a restart of the base does passes, and its headline names the loss', async () => {
+    const result = await check({ upgrade: [loss], restart: [loss] });
+    expect(result).toMatchObject({ blocks: false, kinds: ['fresh-install', 'upgrade', 'control'] });
+    expect(headline()).toContain('deploying it can lose writes through the old pods');
+  });
+
+  test('blocks if three restarts of the base do not, whatever its fresh install fails', async () => {
+    const fresh = outcome({ id: 'counter-continuity' });
+    const result = await check({ 'fresh-install': [fresh], control: [fresh], upgrade: [loss] });
+    expect(result).toMatchObject({ blocks: true, comparison: 'worse', upgradeVerdict: 'fail' });
+    expect(result.places.slice(2).map(([, folder]) => basename(folder))).toEqual([
+      'upgrade',
+      'base-restart',
+      'base-restart-2',
+      'base-restart-3',
+    ]);
+  });
+
+  test('because the base does not start gives the change credit', async () => {
+    const unformed = { ...outcome({ id: 'topology-formed' }), faults: [] };
+    expect(await check({ upgrade: [unformed] })).toMatchObject({
+      blocks: false,
+      comparison: 'better',
+    });
   });
 });
 
 describe.each(['beside', 'fresh-install'])('two jobs, of which %s ends first', (first) => {
   const options = { jobs: 2, first };
-  test('the early upgrade decides, and is not made again', async () => {
-    const result = await check({ beside: [outcome(unapplied)] }, options);
-    expect(result).toMatchObject({ upgradeVerdict: 'fail', kinds: ['fresh-install', 'beside'] });
+  test('the early upgrade counts as the first', async () => {
+    const result = await check(
+      { beside: [outcome(unapplied)], upgrade: [outcome(unapplied)] },
+      options,
+    );
+    expect(result.upgradeVerdict).toBe('fail');
+    expect(result.places.map(([, folder]) => folder)).toEqual([
+      'report',
+      'report/upgrade',
+      'report/upgrade-2',
+    ]);
     expect(result.said.join()).toMatch(
       /because the set-up changes: .*hz.*run 1 of about 2.*run 2 of about 2/,
     );
@@ -438,37 +489,5 @@ describe('keeps every field of the JSON of 1.8.0, with its type', () => {
   test('for a change that lint blocks', async () => {
     edit('1Gi', '2Gi');
     expect(await check({})).toEqual(shapeOf(released('lint-base.json')));
-  });
-});
-
-describe('with faults.crash', () => {
-  const options = { values: { crash: true } };
-  const failsIn = (name) => ({
-    ...outcome(old),
-    faults: [{ ...faultOf({}), name, verdict: 'fail' }],
-  });
-  const [inCrash, inDeletion] = [failsIn('process-kill'), failsIn('master-delete')];
-
-  test("the base's failure in the crash excuses the crash, but no deletion or upgrade", async () => {
-    const blocks = async (fresh, upgrade = []) =>
-      (await check({ 'fresh-install': [fresh], control: [inCrash], upgrade }, options)).blocks;
-    expect(await blocks(inCrash)).toBe(false);
-    expect(await blocks(inDeletion)).toBe(true);
-    expect(await blocks(inCrash, [outcome(old), outcome(old)])).toBe(true);
-  });
-
-  test('only a blocking crash offers to turn the field off', async () => {
-    const ways = async (fresh) =>
-      JSON.stringify((await check({ 'fresh-install': [fresh] }, options)).waysThrough);
-    expect(await ways(inCrash)).toContain('faults.crash: false');
-    expect(await ways(inDeletion)).not.toContain('faults.crash');
-  });
-
-  test('an excused failure before the crash says that none ran', async () => {
-    const result = await check({ 'fresh-install': [inDeletion], control: [inDeletion] }, options);
-    expect(result.blocks).toBe(false);
-    expect(JSON.stringify(result.notes)).toContain(
-      'a crash, because the old failure ended the run',
-    );
   });
 });

@@ -344,7 +344,7 @@ describe('the answer', () => {
       'cured-on-install',
       'inconclusive',
       'upgrade from the base is inconclusive',
-      [red, green, undecided],
+      [red, green, undecided, undecided],
     ],
   ])('%s, %s: %s', async (answer, verdict, reason, outcomes) => {
     expect(await judge(outcomes)).toMatchObject({

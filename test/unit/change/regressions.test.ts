@@ -26,6 +26,7 @@ function side({ parts = hook('true'), assert = {}, ...facts } = {}) {
       outageMs: 1000,
       ...timers(5000),
       brokenRules: [],
+      idleRules: [],
       keepsData: true,
       symptoms: new Map(),
       hasMissedReturn: false,
@@ -90,7 +91,9 @@ test('a rule counts if only the change breaks it, and the plan wants the data ke
   const both = broken('masterauth-missing', 'no-write-fence');
   expect(found({}, both)).toEqual(['masterauth-missing', 'no-write-fence']);
   expect(found(broken('no-write-fence'), both)).toEqual(['masterauth-missing']);
-  expect(found({}, { ...both, assert: { loss: 'any' } })).toEqual(['masterauth-missing']);
+  expect(found({ assert: { loss: 'any' } }, both)).toEqual(['masterauth-missing']);
+  expect(found({}, { ...both, assert: { loss: 'any' } })).toHaveLength(2);
+  expect(found({ idleRules: ['no-write-fence'] }, both)).toEqual(['masterauth-missing']);
   expect(found({}, broken('data-not-persistent'))).toEqual(['data-not-persistent']);
   expect(found({ keepsData: false }, broken('data-not-persistent'))).toEqual([]);
   expect(found({ brokenRules: null }, both)).toEqual([]);

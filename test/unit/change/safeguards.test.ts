@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { checkChange } from '../../../src/api.ts';
 import { manifestText, mounts } from '../lint/build.ts';
 
@@ -24,8 +24,8 @@ const [aof, fence] = ['appendonly yes', 'min-replicas-to-write 1'];
 async function check(base, head, options = {}) {
   for (const [side, parts] of Object.entries({ base, head }))
     writeFileSync(`../${side}/redis.yaml`, manifestText(parts));
-  const usual = { manifests: 'redis.yaml', base: '../base', lintOnly: true, failOn: 'warning' };
-  const { blocks, lint, notes } = await checkChange({ ...usual, crash: true, ...options });
+  const usual = { manifests: 'redis.yaml', base: '../base', lintOnly: true, failOn: 'failure' };
+  const { blocks, lint, notes } = await checkChange({ ...usual, ...options });
   return { blocks, finding: lint.findings.find((one) => one.id === id), notes };
 }
 
@@ -35,9 +35,9 @@ test.each([
   ['the claim for the data', conf(), { container: { volumeMounts: mounts.slice(0, 1) } }],
   ['the write fence', conf(fence), conf()],
   ['the write fence', conf(fence), conf(fence, 'min-replicas-max-lag 0')],
-])('warns of a change that removes %s', async (what, base, head) => {
+])('blocks a change that removes %s', async (what, base, head) => {
   expect((await check(base, head)).finding).toMatchObject({
-    severity: 'warning',
+    severity: 'error',
     blocks: true,
     message: expect.stringContaining(`removes ${what} of StatefulSet redis`),
   });
@@ -52,13 +52,44 @@ test.each([
   expect((await check(base, head, options)).finding).toBeUndefined();
 });
 
-test.each([undefined, false])(
-  'the removal is a warning with faults.crash %s too',
-  async (crash) => {
-    const { blocks, finding } = await check(conf(aof), conf(), { crash });
-    expect([blocks, finding.severity]).toEqual([true, 'warning']);
-  },
-);
+test.each([
+  ['base', false],
+  ['head', true],
+])('with loss: any only in the plan of the %s, the removal blocks: %s', async (side, blocks) => {
+  for (const one of ['base', 'head'])
+    writeFileSync(`../${one}/plan.yaml`, `assert: {loss: ${one === side ? 'any' : 'window'}}`);
+  expect((await check(conf(aof), conf(), { plan: 'plan.yaml' })).blocks).toBe(blocks);
+});
+
+describe('a rename of the StatefulSet whose pods have the only copy', () => {
+  const sentinel = readFileSync(
+    join(import.meta.dirname, '../../../manifests/sentinel.yaml'),
+    'utf8',
+  );
+  const renamed = (more = '') =>
+    sentinel.replace(/(kind: StatefulSet\nmetadata:\n {2}name: )redis/, `$1store${more}`);
+  async function rename(head, options = {}) {
+    writeFileSync('../base/redis.yaml', sentinel);
+    writeFileSync('redis.yaml', head);
+    const usual = { manifests: 'redis.yaml', base: '../base', lintOnly: true };
+    return checkChange({ ...usual, ...options });
+  }
+
+  test('blocks, until its printed waiver is pasted', async () => {
+    const { blocks, comparison, waysThrough } = await rename(renamed());
+    expect([blocks, comparison]).toEqual([true, 'worse']);
+    const annotations = waysThrough[0].snippet.text.replace('metadata:', '');
+    expect(annotations).toContain('last-copy-removed');
+    expect((await rename(renamed(annotations))).blocks).toBe(false);
+  });
+
+  test('does not block a cache, and no other edit counts', async () => {
+    expect((await rename(renamed(), { loss: 'any' })).blocks).toBe(false);
+    expect((await rename(sentinel.replace('repl-timeout 10', 'repl-timeout 11'))).blocks).toBe(
+      false,
+    );
+  });
+});
 
 test('a waiver lets the removal through', async () => {
   const annotations = { 'redis-k8s-chaos/lint-ignore': id };

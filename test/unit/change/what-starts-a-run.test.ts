@@ -49,3 +49,25 @@ test.each([
     expect(old !== now).toBe(counts);
   },
 );
+
+test.each([
+  ['named', true],
+  ['other', false],
+])(
+  "a subchart's new default for the %s value of a template with lookup counts: %s",
+  (key, counts) => {
+    const [old, now] = ['1', '2'].map((value) => {
+      const files = new Map([
+        ['Chart.yaml', 'name: shop'],
+        ['charts/kv/Chart.yaml', 'name: kv'],
+        [
+          'charts/kv/values.yaml',
+          JSON.stringify({ named: { a: '1' }, other: { a: '1' }, [key]: { a: value } }),
+        ],
+        ['charts/kv/templates/secret.yaml', '{{ lookup "v1" "Secret" "" .Values.named.a }}'],
+      ]);
+      return JSON.stringify(clusterReads(files, [], new Set()));
+    });
+    expect(old !== now).toBe(counts);
+  },
+);

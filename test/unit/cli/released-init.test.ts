@@ -56,7 +56,6 @@ describe.each(
     expect(given).toEqual(JSON.parse(read('faults.json')).run);
     expect(faultsText(listOf(plan))).toBe(defaultCrash ? `${faults}, process-kill` : faults);
     // A change that only lengthens the outage therefore keeps its exit code.
-    expect(plan.assert.blockRegressions ?? false).toBe(false);
   });
 
   test('the nightly keeps its rows, claims and faults', async () => {

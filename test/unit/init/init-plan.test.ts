@@ -20,7 +20,6 @@ test('the plan leaves out the application, and the output says so', async () => 
     apiVersion: expect.any(String),
     setup: { manifests: ['k8s'], onlyRedis: true },
     faults: { crash: true },
-    assert: { blockRegressions: true },
   });
   expect(output).toContain('leaves out StatefulSet shop');
 });

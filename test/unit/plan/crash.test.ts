@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { weakenedFaults } from '../../../src/change/compare/weaker-plan.ts';
+import { weakenedFields } from '../../../src/change/compare/weaker-plan.ts';
 import { planObjections } from '../../../src/change/cure/judging-plan.ts';
 import { withList } from '../../../src/model/fault-step.ts';
 import { flagWords, formatPlan } from '../../../src/plan/format.ts';
@@ -123,10 +123,10 @@ test('a repeated command keeps the opt-out', () => {
 test.each([{}, { crash: true }])(
   'turning off or overriding the crash of %j weakens a plan',
   (values) => {
-    const [on, off] = [planWith(values), planWith({ crash: false })];
-    expect(weakenedFaults(on, off)).toEqual(['faults.crash is turned off']);
-    expect(weakenedFaults(on, planWith({ ...values, failovers: 1 }))).toHaveLength(1);
-    expect([weakenedFaults(off, on), weakenedFaults(on, planWith())]).toEqual([[], []]);
+    const off = { crash: false };
+    expect(weakenedFields(values, off)).toEqual(['crash']);
+    expect(weakenedFields(values, { ...values, failovers: 1 })).toEqual(['failovers']);
+    expect([weakenedFields(off, values), weakenedFields(values, {})]).toEqual([[], []]);
   },
 );
 

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { avoidingOldPods } from '../../../src/fix/old-pods.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import type { FaultName } from '../../../src/model/fault.ts';
 import { faultsText } from '../../../src/model/fault-step.ts';
@@ -10,7 +11,6 @@ import type { Report } from '../../../src/model/report.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
 import { marker, writeMarker, writeOwnFile } from '../../../src/platform/own-files.ts';
 import type { PlannedUpgrade } from '../../../src/run/upgrade-from-base.ts';
-import { failuresOf } from '../../../src/trials/trial.ts';
 import { runUpgrade } from '../../../src/trials/upgrade-runs.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 import { listOf } from '../topology/listed-faults.ts';
@@ -33,7 +33,6 @@ const passing = failing();
 const loss = { id: 'counter-continuity' } as const;
 const lateFailover = { id: 'outage-within-budget', faultId: 'f1' } as const;
 const lateRollout = { id: 'outage-within-budget', faultId: 'f2' } as const;
-const waived = { id: 'settings-applied', faultId: 'f2' } as const;
 
 /** Expects exactly as many runs as there are outcomes. */
 async function decide(outcomes: readonly Outcome[], facts: Partial<PlannedUpgrade> = {}) {
@@ -48,24 +47,30 @@ async function decide(outcomes: readonly Outcome[], facts: Partial<PlannedUpgrad
   const plan = planOf('upgrade', 'upgrade');
   const restart = planOf('rolling-restart', 'base-restart');
   const runs: string[] = [];
-  const { report, reportDir, warnings } = await runUpgrade(
-    { plan, restart, hidden: undefined, canFailOver: true, affectsServers: true, ...facts },
-    {
-      fresh: passing,
-      names: { control: 'base-restart' },
-      isAccepted: (ran) => failuresOf(ran).every(({ id }) => id === waived.id),
-      async run({ name }, { faults }) {
-        const reportDir = join(root, name);
-        const report = outcomes[runs.length] ?? expect.unreachable('one run too many');
-        runs.push(
-          `${faultsText(listOf({ ...plan, faults }))}${faults.skipsOwnRestart ? ' alone' : ''}`,
-        );
-        mkdirSync(reportDir);
-        writeOwnFile(join(reportDir, 'report.json'), '');
-        return { name, report, failure: report.failure ?? null, reportDir };
-      },
+  const upgrade = {
+    plan,
+    restart,
+    hidden: undefined,
+    canFailOver: true,
+    affectsServers: true,
+    ...facts,
+  };
+  const options = {
+    fresh: passing,
+    controlName: 'base-restart',
+    async run({ name }, { faults }) {
+      const reportDir = join(root, name);
+      const report = outcomes[runs.length] ?? expect.unreachable('one run too many');
+      runs.push(
+        `${faultsText(listOf({ ...plan, faults }))}${faults.skipsOwnRestart ? ' alone' : ''}`,
+      );
+      mkdirSync(reportDir);
+      writeOwnFile(join(reportDir, 'report.json'), '');
+      return { name, report, failure: report.failure ?? null, reportDir };
     },
-  );
+  };
+  const first = await runUpgrade(upgrade, options);
+  const { report, reportDir, warnings } = await avoidingOldPods(first, upgrade, options);
   expect(runs).toHaveLength(outcomes.length);
   expect(reportDir).toBe(plan.reportDir);
   return {
@@ -81,7 +86,6 @@ async function decide(outcomes: readonly Outcome[], facts: Partial<PlannedUpgrad
 describe('a base that can fail over', () => {
   test.each([
     ['passes', passing],
-    ['has only waived failures', failing(waived)],
     ['is refused', failing({ id: 'upgrade-accepted', faultId: 'f2' })],
     ['does not start', { ...failing({ id: 'topology-formed' }), faults: [] }],
     ['ends with an error', { ...failing(loss), failure: new Error('interrupted') }],
@@ -89,19 +93,6 @@ describe('a base that can fail over', () => {
     const result = await decide([outcome]);
     expect(result).toMatchObject({ runs: ['master-delete, upgrade'], warnings: '' });
     expect(result.report).toBe(outcome);
-  });
-
-  test('only warns of its slow failover', async () => {
-    expect(await decide([failing(lateFailover)])).toMatchObject({
-      report: { verdict: 'pass', reasons: [] },
-      warnings: expect.stringContaining('outage-within-budget'),
-    });
-  });
-
-  test.each([loss, lateRollout])('does not hide $id behind its slow failover', async (own) => {
-    const result = await decide([failing(lateFailover, own), failing(lateFailover)]);
-    expect(result.report.verdict).toBe('fail');
-    expect(failuresOf(result)).toMatchObject([own]);
   });
 
   test('does not hide a loss behind its slow restart', async () => {
@@ -112,6 +103,7 @@ describe('a base that can fail over', () => {
   const survivingGap = { key: null, fromMs: 0, ms: 1, lost: 1, ended: true };
   test.each([
     ['stays broken', failing({ id: 'ip-rewrite', faultId: 'f1' }, lateRollout)],
+    ['fails over slowly', failing(lateFailover)],
     ['breaks its app', failing({ id: 'app-survives', faultId: 'f1' })],
     ['loses writes', { ...failing(loss), faults: [{ ...faultOf({}), survivingGap }] }],
     ['never gets to the rollout', { ...passing, checks: [] }],
@@ -126,9 +118,7 @@ describe('a base that can fail over', () => {
   test.each([passing, failing(loss)])(
     'takes the $verdict of a fresh base if a restart fails alike',
     async (report) => {
-      expect(
-        await decide([failing(loss, { id: 'data-kept' }, waived), failing(loss), report]),
-      ).toEqual({
+      expect(await decide([failing(loss), failing(loss), report])).toEqual({
         report,
         runs: ['master-delete, upgrade', 'master-delete, rolling-restart', 'upgrade'],
         warnings: expect.stringContaining('fails a plain restart (counter-continuity)'),

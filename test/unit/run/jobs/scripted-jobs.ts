@@ -49,7 +49,7 @@ export function runnerWith(
 export function kindOf({ plan, triesRoutes, freshInstall }: Order): string {
   if (triesRoutes) return 'routes';
   if (freshInstall) return 'upgrade';
-  return /^base(-restart)?$/.test(basename(plan.reportDir)) ? 'control' : 'fresh-install';
+  return /^base(-restart)?(-\d)?$/.test(basename(plan.reportDir)) ? 'control' : 'fresh-install';
 }
 
 export function writeEvents(reportDir: string, events: readonly object[]): void {
