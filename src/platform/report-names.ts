@@ -13,7 +13,7 @@ export const reportNames = [
 ];
 
 const runFolders = [
-  '{before,before-again,after,base,routes,routes-of-base,verify-fix,first-run,second-run}',
+  '{before,before-again,after,base,base-restart,routes,routes-of-base,verify-fix,first-run,second-run}',
   '{round-[0-9]*,faults-of-*,{deletion,return,restart}-{before,after}*}',
   '{upgrade,restart}{,-of-*,-fresh*,-without-restart*,-after-failover*,-with-restart*}',
 ];

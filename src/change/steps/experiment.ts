@@ -4,7 +4,7 @@ import { reasonsOf } from '../../checker/compose.ts';
 import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import type { Report } from '../../model/report.ts';
 import { type Finding, isStalled } from '../../model/verdict/finding.ts';
-import { failuresIn, type StepOf, withOpenRaces } from '../../trials/failures.ts';
+import { failuresIn, isSameFailure, type StepOf, withOpenRaces } from '../../trials/failures.ts';
 import type { RunHead, Trial } from '../../trials/trial.ts';
 import type { Change } from '../change.ts';
 import { blame, type Decision, failedAt, type Outcome, type Side } from '../compare/blame.ts';
@@ -70,8 +70,10 @@ export async function judgeExperiment(
     const trial = seesRaces ? { ...given, report: withOpenRaces(given.report, stepOf) } : given;
     const ruling = experiment.rulingOn(trial);
     // The change's waivers say nothing of the base.
-    const { verdict, checks } =
-      side === 'base' ? trial.report : withoutWaived(trial.report, ruling);
+    const { verdict } = side === 'base' ? trial.report : ruling;
+    const { violations, unwaived, undecided } = ruling;
+    const checks =
+      side === 'base' ? trial.report.checks : [...violations, ...unwaived, ...undecided];
     const open = checks.filter((one) => one.verdict === 'inconclusive' && !one.expectedRed);
     const failures = hasVerdict ? failuresIn({ ...trial.report, checks }, stepOf) : [];
     samples[side].push({
@@ -90,7 +92,7 @@ export async function judgeExperiment(
     if (side === 'change') return experiment.again(head);
     if (typeof control === 'string') return null;
     const trial = await control(head).catch((failure: unknown) => ({ failure, report: null }));
-    const why = whyNoControl(trial);
+    const why = whyNoControl(trial.failure, trial.report);
     if (why !== null) control = why;
     else if (trial.report === null) throw trial.failure;
     return trial.report && why === null ? trial : null;
@@ -119,14 +121,17 @@ export async function judgeExperiment(
     ran = await Promise.all(started);
   }
 
-  const { verdict, suspects, compared, shownBy } = decision;
-  const { trial, ruling } = samples.change[shownBy] as Sample;
+  const { suspects, compared, shownBy } = decision;
+  const verdict = steady && suspects.length > 0 ? 'fail' : decision.verdict;
+  const { trial, ruling, failures } = samples.change[shownBy] as Sample;
   state.failures.push(...compared);
   for (const { id } of samples.base.flatMap((one) => one.trial.report.warnings ?? []))
     state.warningsOfBase.add(id);
   const isShown = (one: Finding): boolean =>
     verdict === 'fail'
-      ? suspects.some(({ finding }) => finding === one)
+      ? failures.some(
+          (own) => own.finding === one && suspects.some((other) => isSameFailure(own, other)),
+        )
       : verdict === 'inconclusive' && one.verdict === verdict;
   const all = reviewed(trial.report, ruling, state, stage);
   const checks = all.checks.filter(
@@ -143,7 +148,8 @@ export async function judgeExperiment(
   let block = gate(trial, report);
   if (steady) {
     state.judged('fail');
-    block = steady;
+    block =
+      verdict === 'fail' ? { ...steady, reason: `${steady.reason}, and ${block?.reason}` } : steady;
   } else if (block && verdict === 'fail') {
     const isBlamed = typeof control !== 'string';
     if (typeof control === 'string' && context.change.base)
@@ -165,26 +171,12 @@ export async function judgeExperiment(
   return { block, trial, baseFailsAt };
 }
 
-function withoutWaived(report: Report, ruling: Ruling): Pick<Report, 'verdict' | 'checks'> {
-  const { verdict, violations, unwaived, undecided } = ruling;
-  return {
-    verdict: report.verdict === 'error' ? 'error' : verdict,
-    checks: [...violations, ...unwaived, ...undecided],
-  };
-}
-
 /** No run may follow an error, nor a connection to a master outside the test. */
 function endsCheck({ failure, report }: Trial): boolean {
   return failure !== null || report.verdict === 'error' || report.outsideMasters !== undefined;
 }
 
-function whyNoControl({
-  failure,
-  report,
-}: {
-  failure: unknown;
-  report: Report | null;
-}): string | null {
+function whyNoControl(failure: unknown, report: Report | null): string | null {
   if (report?.outsideMasters) return 'the base connected to a master outside the test cluster';
   const kinds = [UsageError, ImageGoneError, UnsuitableFaultError];
   return kinds.some((kind) => failure instanceof kind) ? (failure as Error).message : null;

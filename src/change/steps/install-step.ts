@@ -21,6 +21,7 @@ export async function installStep(context: ExperimentContext): Promise<Block | n
   state.fresh = first;
   const objection = first.failure === null && context.objectTo?.(first);
   const { faultList } = first.report;
+  const stepOf = stepsOfList(faultList);
   const faults = withList(plan.faults, faultList);
 
   async function control(): Promise<Experiment['control']> {
@@ -50,7 +51,7 @@ export async function installStep(context: ExperimentContext): Promise<Block | n
         ),
       control: await control(),
       controlName: 'base',
-      stepOf: stepsOfList(faultList),
+      stepOf,
       rulingOn: ({ report, reportDir }) =>
         applyWaivers(report, {
           waivers,
@@ -63,9 +64,11 @@ export async function installStep(context: ExperimentContext): Promise<Block | n
   );
   state.fresh = trial;
   state.baseFailsAt = baseFailsAt;
-  const unreached = stepNames(faultList).slice(baseFailsAt);
+  const reached = trial.report.faults.map(({ id }) => stepOf(id)?.rank ?? 0);
+  const end = trial.report.verdict === 'fail' ? Math.max(0, ...reached) : Infinity;
+  const unreached = stepNames(faultList).slice(Math.min(baseFailsAt, end));
   if (!block && unreached.length > 0)
-    state.notTested(`the base fails earlier, so nothing can block in ${unreached.join(', ')}`);
+    state.notTested(`nothing can block in ${unreached.join('; ')}, because a failure comes first`);
   return block ?? (objection ? { reason: objection, waysThrough: [] } : null);
 }
 

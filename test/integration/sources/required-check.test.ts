@@ -112,7 +112,7 @@ test.each<Row>([
     rolling,
     rolling.replace('  name: redis\n', '$&  annotations: {team: shop}\n'),
     0,
-    'Redis fails a restart',
+    'the base fails these checks, so they cannot get worse',
   ],
 ])('%s', { tags: 'nightly' }, expectSame);
 

@@ -225,7 +225,7 @@ describe('a fresh install that fails', () => {
     });
     expect(headline()).toMatch(/Pass, with an old defect, partly untested.*: the same as the base/);
     expect(read('report/comment.md')).toMatch(
-      /cannot get worse: routes-kept in master-delete.*nothing can block in process-kill/s,
+      /cannot get worse: routes-kept in master-delete.*nothing can block in process-kill,/s,
     );
   });
 
