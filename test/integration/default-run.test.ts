@@ -90,13 +90,14 @@ describe('the default run, of the bundle without node_modules', () => {
   });
 
   test('promotedMs matches the Redis log within the polling precision, and the prediction', () => {
-    const [fault] = stored.report.faults;
+    const [fault, crash] = stored.report.faults;
     const { promotedMs, stoppedMs } = fault?.timeline ?? {};
     if (promotedMs == null || stoppedMs == null || !fault?.predictedMs)
       throw new Error('no promotion on record');
     const startedMs = Date.parse(stored.report.run.startedAt);
-    const logged = [0, 1, 2, 3, 4, 5].flatMap((n) =>
-      electionsWon(stored.file(`logs/redis-cluster-${n}.redis.log`)),
+    // The crash kills the promoted server, whose log then begins anew.
+    const logged = electionsWon(
+      stored.file(`logs/${crash?.id}-before/${crash?.target.pod}.redis.log`),
     );
     const nearest = Math.min(...logged.map((atMs) => Math.abs(atMs - startedMs - promotedMs)));
     const lateMs = worstLagMs(stored.events);
