@@ -74,8 +74,18 @@ describe.skipIf(lab.missing !== null)('run --provider kind', () => {
   /** The same program's when it only reads the plan and the manifests, the Kubernetes client's modules loaded. */
   let planMb = 0;
   beforeAll(async () => {
-    workspace = openWorkspace();
-    const flags = ['--provider', 'kind', '--node-image', lab.nodeImage, '--seed', '11'];
+    // The default faults, with their crash. The informational client has tests of its own.
+    workspace = { ...openWorkspace(), withDefaultClient: true };
+    const flags = [
+      '--provider',
+      'kind',
+      '--node-image',
+      lab.nodeImage,
+      '--seed',
+      '11',
+      '--client',
+      'none',
+    ];
     const client = import.meta.resolve('@kubernetes/client-node/dist/config.js');
     const env = { ...workspace.env, NODE_OPTIONS: `--import=${client}` };
     const planning = await peakOf((started) =>
@@ -101,6 +111,7 @@ describe.skipIf(lab.missing !== null)('run --provider kind', () => {
     );
     expect(new Set(nodes).size).toBe(1);
     const [fault] = stored.report.faults;
+    expect(stored.report.faults.at(-1)).toMatchObject({ name: 'process-kill', verdict: 'pass' });
     expect(fault?.mode).toBe('promoted');
     expect(fault?.newIp).not.toBe(fault?.oldIp);
     expect(stored.report.operations).toMatchObject({ lost: 0, phantom: 0, duplicate: 0 });
