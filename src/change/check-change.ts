@@ -83,7 +83,7 @@ export async function checkChange(
     blocks: block !== null,
     failures,
     notes,
-    curedRules: linted?.curedRules ?? [],
+    curedFacts: [...state.curedFacts],
   };
   // Lint alone shows only that a change is worse.
   const isJudged = block?.isBlamed || state.runs.length > 0 || (whyRun === null && !isUntested);

@@ -59,6 +59,7 @@ export class ChangeState {
   readonly failures: ComparedFailure[] = [];
   readonly runs: ChangeRun[] = [];
   readonly notes: Note[] = [];
+  readonly curedFacts = new Set<string>();
   readonly warningsOfBase = new Set<string>();
 
   /** A later pass does not undo an inconclusive result that was tolerated. */

@@ -285,8 +285,11 @@ export function changeMarkdown(
 
 /** @param verbose also prints the warnings that the base has too */
 export function changeLines(result: ChangeResult, verbose = false): readonly Line[] {
+  const whole = `${badgeOf(result)}: ${headlineOf(result)}`;
+  // The later lines are indented by the label, so a long badge gives only its first word.
+  const [label = ''] = /^.{1,24}?: |^\S+ /.exec(whole) ?? [];
   return [
-    ...labelled(`${badgeOf(result)}: `, headlineOf(result), {
+    ...labelled(label, whole.slice(label.length), {
       tone:
         reservations(result) || isUnchecked(result) ? 'open' : verdictTones[shownVerdict(result)],
     }),

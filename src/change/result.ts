@@ -15,8 +15,8 @@ export interface ChangeResult {
   readonly comparison: Comparison | null;
   /** What the runs of either side failed. */
   readonly failures: readonly ComparedFailure[];
-  /** The lint rules of which only the base has an error. */
-  readonly curedRules: readonly string[];
+  /** Lint's errors, and the kinds of a worse failover, that only the base has. */
+  readonly curedFacts: readonly string[];
   /** Whether the rollout lost writes that a restart of the base would lose too. */
   readonly losesOldWrites: boolean;
   /** False when Redis is the same as in the base. */

@@ -3,7 +3,7 @@
 import type { ChangeResult, ComparedFailure, Comparison, Note } from './result.ts';
 
 type State = ComparedFailure['state'];
-type Found = Pick<ChangeResult, 'failures' | 'curedRules' | 'notes' | 'verdict' | 'blocks'>;
+type Found = Pick<ChangeResult, 'failures' | 'curedFacts' | 'notes' | 'verdict' | 'blocks'>;
 
 const inState = ({ failures }: Pick<Found, 'failures'>, ...states: State[]) =>
   failures.filter(({ state }) => states.includes(state));
@@ -14,7 +14,7 @@ export function comparisonOf(found: Found, isBlamed: boolean): Comparison | null
   if (isBlamed || (passes && found.notes.some(({ isWaiver }) => isWaiver))) return 'worse';
   if (inState(found, 'unproven').length > 0) return 'not-shown';
   if (!passes) return null;
-  if (inState(found, 'cured').length + found.curedRules.length > 0) return 'better';
+  if (inState(found, 'cured').length + found.curedFacts.length > 0) return 'better';
   return inState(found, 'unreached').length > 0 ? 'not-shown' : 'same';
 }
 
@@ -32,14 +32,14 @@ export function countedTexts(failures: readonly ComparedFailure[]): readonly str
 
 /** The first line after the verdict. */
 export function headlineOf(result: ChangeResult): string {
-  const { comparison, reason, curedRules, changed, losesOldWrites } = result;
+  const { comparison, reason, curedFacts, changed, losesOldWrites } = result;
   const first = (...states: State[]) => countedTexts(inState(result, ...states))[0];
   const withDetail = (words: string, detail: string | undefined, link = ': ') =>
     detail ? `${words}${link}${detail}` : words;
   const standings = {
     better: withDetail(
       'better than the base',
-      first('cured') ?? curedRules.join(', '),
+      first('cured') ?? curedFacts.join(', '),
       ': it cures ',
     ),
     same: 'the same as the base',

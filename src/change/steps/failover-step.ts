@@ -19,7 +19,7 @@ export function factsOf({ report, reportDir, failure }: Trial): FailoverFacts | 
 }
 
 export function regressionsBetween(
-  { base, head }: ComparedChange,
+  { base, head }: Pick<ComparedChange, 'base' | 'head'>,
   [old, now]: readonly [FailoverFacts, FailoverFacts],
   differences: readonly Difference[] = [],
 ): readonly Regression[] {
@@ -45,6 +45,9 @@ export async function failoverStep(
   const found = regressionsBetween(change, [old, now], differences);
   const { id } = regressionRule;
   const { base, head } = change;
+  // What would be a regression in the other direction is a cure.
+  for (const one of regressionsBetween({ base: head, head: base }, [now, old]))
+    if (one.isSure) state.curedFacts.add(one.rule ?? one.kind);
   const waiver = newWaivers(entriesOf(head), entriesOf(base), [id]).find((one) => one.id === id);
   if (waiver && found.length > 0) {
     const entry = waiver.reason ? `${id} (${waiver.reason})` : id;

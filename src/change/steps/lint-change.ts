@@ -19,8 +19,6 @@ export interface LintedChange {
   readonly result: ChangeLint;
   /** The entries by which this change accepts failures of its runs. */
   readonly waivers: readonly IgnoreEntry[];
-  /** The rules of which only the base has an error. */
-  readonly curedRules: readonly string[];
 }
 
 /**
@@ -66,13 +64,11 @@ export async function lintChange(
         : ofBase.some(({ id, severity }) => id === one.id && severity === one.severity),
     }));
   const remaining = [...result.findings, ...result.suppressed].map(({ id }) => id);
-  const cured = ofBase.filter(
-    ({ id, severity }) => severity === 'error' && !remaining.includes(id),
-  );
+  for (const { id, severity } of ofBase)
+    if (severity === 'error' && !remaining.includes(id)) state.curedFacts.add(id);
   return {
     result: { ...result, findings },
     waivers: announceWaivers(result, head, old, state),
-    curedRules: [...new Set(cured.map(({ id }) => id))],
   };
 }
 

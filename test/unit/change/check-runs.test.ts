@@ -174,6 +174,14 @@ describe('a worse failover', () => {
     expect(result).toMatchObject({ comparison: 'worse', kinds: ['fresh-install', 'control'] });
   });
 
+  test('in the base is a cure', async () => {
+    const reverse = { 'fresh-install': events.upgrade, upgrade: events['fresh-install'] };
+    expect((await compared(['', ''], {}, reverse)).comparison).toBe('better');
+    expect(read('report/comment.md')).toContain(
+      'better than the base: it cures masterauth-missing',
+    );
+  });
+
   test('is none if the base breaks the rule too', async () => {
     const same = { ...events, upgrade: events['fresh-install'] };
     expect((await compared(['', ''], {}, same)).failover.regressions).toEqual([]);
