@@ -9,7 +9,7 @@ import type { PlanSource } from '../plan/plan-source.ts';
 import { emptySource } from '../plan/plan-source.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { inputLabel, readInputText } from '../platform/input-text.ts';
-import { commandPaths } from '../platform/own-checkout.ts';
+import { commandPaths, requireOwnCheckout } from '../platform/own-checkout.ts';
 
 /**
  * Combines the plan file with flags or inputs into one plan.
@@ -45,7 +45,10 @@ export async function readPlan(path: string, signal?: AbortSignal): Promise<Plan
     );
   }
   commandPaths.plans.add(resolve(path));
-  return parsePlan(await readInputText(path, 'the plan', signal), inputLabel(path));
+  const plan = parsePlan(await readInputText(path, 'the plan', signal), inputLabel(path));
+  // A kubeconfig may start a credential plugin.
+  if (plan.values.kubeconfig) await requireOwnCheckout('.', signal ?? new AbortController().signal);
+  return plan;
 }
 
 /** The plan that only installs this one's set-up, with no load and no fault. */
