@@ -150,7 +150,7 @@ function programHelp(): string {
     '',
     ...rows(dailyCommands),
     '',
-    "On a terminal, PLAN.yaml defaults to the repository's only plan.",
+    "PLAN.yaml defaults to the repository's only plan.",
     '',
     'Other commands:',
     ...rows(commandNames.filter((name) => !dailyCommands.includes(name))),

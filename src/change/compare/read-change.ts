@@ -29,6 +29,7 @@ import { comparisonObstacle, doubtAbout, doubtOfMove } from './doubts.ts';
 import { drawnSecrets, withSameDraw } from './drawn-secrets.ts';
 import { withoutDrawn } from './drawn-values.ts';
 import { refuseLostFiles } from './lost-files.ts';
+import { withNamedFiles } from './named-files.ts';
 import { editedPrograms, renderEdits } from './render-edits.ts';
 import { type SetupDigest, setupDigest } from './setup-digest.ts';
 import { sourceIds, weakenedFields } from './weaker-plan.ts';
@@ -81,7 +82,8 @@ export async function readChange(
     inBase(base, async () => {
       const ownFile = await planFile(planPath, signal);
       // The pull request that adds the plan may also change a set-up that the base has.
-      const settings = ofBase ?? settingsOf(ownFile ?? file, inputs);
+      const ofPlan = ownFile && file && (await withNamedFiles(ownFile, file, workspace, planPath));
+      const settings = ofBase ?? settingsOf(ofPlan ?? file, inputs);
       const scripts = render && !ownFile ? await scriptsOf(render.command, workspace) : [];
       if (await isOnlyIn(workspace, settings, scripts)) return null;
       const own = renderingHere(permit(await planFrom(null, settings, defaultProvider)));

@@ -157,7 +157,8 @@ export const limitBelowMaxmemoryRule: LintRule = {
     if (!previous || limit === 0 || max <= limit) return null;
     // If the old maxmemory is hidden, it is taken to equal the new one.
     const [oldLimit, oldMax] = [limitBytes(previous), maxmemoryBytes(previous) ?? max];
-    if (oldLimit !== 0 && oldMax > oldLimit && limit >= oldLimit) return null;
+    // A server without maxmemory could outgrow its limit before, too.
+    if (oldLimit !== 0 && (oldMax || Infinity) > oldLimit && limit >= oldLimit) return null;
     return {
       origin:
         limit === oldLimit

@@ -6,7 +6,7 @@ import * as remedies from '../../remedy/remedies.ts';
 import { mayKeepData } from '../../source/parts/data-loss.ts';
 import { evictionPolicy, isCacheWithNodesConf } from '../../source/server/cache.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
-import { hasDataVolume } from '../../source/server/persistence.ts';
+import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
 import { dataFolderOf, type Server, settingValue } from '../../source/server/server.ts';
 import { takesSnapshots } from '../../source/server/version.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
@@ -27,6 +27,11 @@ function asksForPersistence(server: Server): boolean {
     settingValue(server, 'appendonly', 'no') === 'yes' ||
     /^\d/.test(settingValue(server, 'save', '') ?? '')
   );
+}
+
+/** Half a repair of such a server, which adds a claim or persistence, makes nothing worse. */
+function keptNothing(old: Subject | undefined): boolean {
+  return !!old && whenOnlyCopy.isError(old) && !(hasDataVolume(old) && mayPersist(old));
 }
 
 /** A claim at another path has its own rule, and a link may lead to a claim. */
@@ -68,7 +73,7 @@ export const storageRules: readonly LintRule[] = [
     fix: { summary: 'Turn on the append-only file', remedy: remedies.appendOnly },
     confirm: '--fault master-delete --hold none',
     of: 'data',
-    check(server) {
+    check(server, previous) {
       const folder = persistentFolder(server);
       if (folder === null || persists(server) !== false || isOnlyReplica(server)) return null;
       if (isCacheWithNodesConf(server)) return null;
@@ -77,6 +82,7 @@ export const storageRules: readonly LintRule[] = [
       return {
         origin: originOf(server, isDefault(server, 'appendonly') ? 'save' : 'appendonly'),
         message: `writes are not saved to ${folder}: a master that restarts has lost them, and its replicas copy that`,
+        ...(keptNothing(previous) && { isOld: true }),
       };
     },
   },
@@ -90,12 +96,13 @@ export const storageRules: readonly LintRule[] = [
     },
     confirm: '--fault all-delete --claims one-pod,all',
     of: 'data',
-    check(server) {
+    check(server, previous) {
       const folder = ephemeralFolder(server);
       if (folder === null || !asksForPersistence(server) || mayMeanOtherFolder(server)) return null;
       return {
         origin: mountAt(server.container, folder)?.origin ?? originOf(server, 'dir'),
         message: `the server saves its data to ${folder}, which is deleted with the pod`,
+        ...(keptNothing(previous) && { isOld: true }),
       };
     },
   },

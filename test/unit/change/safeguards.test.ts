@@ -21,18 +21,20 @@ const id = 'data-safeguard-removed';
 const conf = (...lines) => ({ conf: lines });
 const [aof, fence] = ['appendonly yes', 'min-replicas-to-write 1'];
 
+const noClaim = { container: { volumeMounts: mounts.slice(0, 1) } };
+
 async function check(base, head, options = {}) {
   for (const [side, parts] of Object.entries({ base, head }))
     writeFileSync(`../${side}/redis.yaml`, manifestText(parts));
   const usual = { manifests: 'redis.yaml', base: '../base', lintOnly: true, failOn: 'failure' };
   const { blocks, lint, notes } = await checkChange({ ...usual, ...options });
-  return { blocks, finding: lint.findings.find((one) => one.id === id), notes };
+  return { blocks, lint, finding: lint.findings.find((one) => one.id === id), notes };
 }
 
 test.each([
   ['the append-only file', conf(aof), conf('appendonly no')],
   ['the persistence', conf(), conf('save ""')],
-  ['the claim for the data', conf(), { container: { volumeMounts: mounts.slice(0, 1) } }],
+  ['the claim for the data', conf(), noClaim],
   ['the write fence', conf(fence), conf()],
   ['the write fence', conf(fence), conf(fence, 'min-replicas-max-lag 0')],
 ])('blocks a change that removes %s', async (what, base, head) => {
@@ -48,6 +50,7 @@ test.each([
   ['the default save points return', conf('save 60 1'), conf(), {}],
   ['the new settings are hidden', conf(aof, fence), conf('include /etc/other.conf'), {}],
   ['the plan allows any loss', conf(aof), conf(), { loss: 'any' }],
+  ['the base never saves to its claim', conf('save ""'), { ...conf('save ""'), ...noClaim }, {}],
 ])('is silent where %s', async (_, base, head, options) => {
   expect((await check(base, head, options)).finding).toBeUndefined();
 });
@@ -59,6 +62,33 @@ test.each([
   for (const one of ['base', 'head'])
     writeFileSync(`../${one}/plan.yaml`, `assert: {loss: ${one === side ? 'any' : 'window'}}`);
   expect((await check(conf(aof), conf(), { plan: 'plan.yaml' })).blocks).toBe(blocks);
+});
+
+test.each([
+  ['a claim', conf('save ""')],
+  ['an append-only file', { ...conf(aof), ...noClaim }],
+])('half a repair, which adds only %s, has no new error', async (_, half) => {
+  const base = { ...conf('save ""'), ...noClaim };
+  const { blocks, lint } = await check(base, half, { failOn: 'error' });
+  expect(lint.findings.filter(({ severity }) => severity === 'error')).toHaveLength(1);
+  expect(blocks).toBe(false);
+});
+
+test.each([
+  ['nothing else', 'a.yaml', false],
+  ['the file that deploys them', 'b.yaml', true],
+])('a plan names other manifests, and %s changes', async (_, deployed, blocks) => {
+  for (const [side, named, used] of [
+    ['base', 'a.yaml', 'a.yaml'],
+    ['head', 'b.yaml', deployed],
+  ]) {
+    writeFileSync(`../${side}/a.yaml`, manifestText(conf(aof)));
+    writeFileSync(`../${side}/b.yaml`, manifestText(conf()));
+    writeFileSync(`../${side}/plan.yaml`, `setup: {manifests: ${named}}`);
+    writeFileSync(`../${side}/.deploy`, `kubectl apply -f ${used}`);
+  }
+  const result = await checkChange({ plan: 'plan.yaml', base: '../base', lintOnly: true });
+  expect([result.changed, result.blocks]).toEqual([true, blocks]);
 });
 
 describe('a rename of the StatefulSet whose pods have the only copy', () => {

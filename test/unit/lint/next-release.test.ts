@@ -121,6 +121,7 @@ const cases: Readonly<Record<string, { wrong: Change[]; right: Change[] }>> = {
     right: [
       [memory('200mb', '512Mi'), memory('200mb', '210Mi')],
       [memory('200mb', '128Mi'), memory('200mb', '150Mi')],
+      [memory('0', '128Mi'), memory('200mb', '128Mi')],
       [memory('200mb', '512Mi'), { conf: ['maxmemory 200mb'] }],
     ],
   },
