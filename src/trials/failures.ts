@@ -98,7 +98,7 @@ export function withOpenRaces(report: Report, stepOf: StepOf): Report {
     const { step } = stepOf(faultId) ?? {};
     const isNew = (id: CheckId) =>
       step && !seen.some((one) => one.check === id && one.step === step);
-    const observed = `the race is open: ${target.pod} came back as a second master`;
+    const observed = `the race is open: ${target.pod} came back as a master beside the Sentinels' election`;
     return raceChecks.filter(isNew).map((id): Finding => {
       const texts = { expected: checkTraits[id].passesWhen, observed, headline: observed };
       return {

@@ -1,11 +1,5 @@
 import { traitsOf } from '../../fault/catalogue.ts';
-import {
-  type FaultRecord,
-  type FaultTarget,
-  masteredShard,
-  restartFault,
-  upgradeFault,
-} from '../../model/fault.ts';
+import { type FaultRecord, type FaultTarget, masteredShard } from '../../model/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { applies } from '../expectations.ts';
@@ -34,14 +28,13 @@ import { appConsumersFinding } from './app-consumers.ts';
 import { doseFigures } from './dose-figures.ts';
 import { ownRestart } from './full-disk.ts';
 import { missedHandover } from './graceful-stop.ts';
-import { masterReturn } from './master-return.ts';
+import { isRolloutRaceOpen, masterReturn } from './master-return.ts';
 import { withOpenEnd } from './outage/open-end.ts';
 import { outageFinding } from './outage/outage.ts';
 import { withPersistentErrors } from './outage/persistent-errors.ts';
 import { neverServedAgain } from './outage/served-again.ts';
 import { predictionOf, promotionFinding } from './promotion.ts';
 import { modeOf } from './recovery-mode.ts';
-import { secondMasters } from './second-masters.ts';
 import { withStaleReplicas } from './stale-replicas.ts';
 import { isHandoverOf, isMissed, type Moments, momentsOf, timelineOf } from './timeline.ts';
 import { withEarlyRestart } from './tolerated.ts';
@@ -196,9 +189,6 @@ function recordOf(
   const mode = modeOf(run, fault, of, effects, tookCanaries);
   const returned = masterReturn(run, fault, target, moments);
   const upgrades = ofKind(run.events, 'rollout').filter(({ faultId }) => faultId === fault.id);
-  const isRaceOpen =
-    [upgradeFault, restartFault].some((name) => name === fault.name) &&
-    secondMasters(run, fault).some(({ pod }) => pod === target.pod);
   const isRemoved =
     upgrades[0]?.refusal === null && upgrades[0].resize.removed.includes(target.pod);
   return {
@@ -214,7 +204,7 @@ function recordOf(
     ...(missedHandover(run, fault, target) && { missedHandover: true }),
     ...(fault.traits?.joint && { joint: true }),
     ...(returned && { return: returned }),
-    ...(isRaceOpen && { isRaceOpen }),
+    ...(isRolloutRaceOpen(run, fault, target, moments) && { isRaceOpen: true }),
     timeline: timelineOf(moments),
     ...(target === fault.targets[0] && doseFigures(run, fault)),
     predictedMs: target.role === 'master' ? predictionOf(run, fault) : null,

@@ -1,7 +1,13 @@
 /** A killed or deleted master's return races with the election of its successor. */
 import { isRaceOpen } from '../../expectations/kubelet-restart.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
-import { defaultFault, type FaultRecord, type FaultTarget } from '../../model/fault.ts';
+import {
+  defaultFault,
+  type FaultRecord,
+  type FaultTarget,
+  restartFault,
+  upgradeFault,
+} from '../../model/fault.ts';
 import { isAimed, stepOfFault } from '../../model/fault-step.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { secondMasters } from './second-masters.ts';
@@ -42,6 +48,24 @@ export function masterReturn(
   if (!isAimed({ ...fault, fault: fault.name })) return returned;
   const aim = isHandoverOf(run, fault, target) ? 'handover' : aimOf(run, fault, moments, returned);
   return { ...returned, aim };
+}
+
+/**
+ * Whether a rollout's master was back as a master when the Sentinels went on to replace it. Their
+ * election may have failed, but that is chance.
+ */
+export function isRolloutRaceOpen(
+  run: RunIndex,
+  fault: IndexedFault,
+  target: FaultTarget,
+  { failedUs }: Moments,
+): boolean {
+  if (fault.name !== upgradeFault && fault.name !== restartFault) return false;
+  if (secondMasters(run, fault).some(({ pod }) => pod === target.pod)) return true;
+  if (target.role !== 'master' || fault.before.sentinels.size === 0 || failedUs === null)
+    return false;
+  const back = firstAnswer(run.events, fault, target);
+  return back?.view.server?.replication.role === 'master' && back.atUs < failedUs;
 }
 
 function firstAnswer(events: RunIndex['events'], fault: IndexedFault, { uid, pod }: FaultTarget) {

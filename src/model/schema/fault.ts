@@ -129,7 +129,9 @@ export const fault = object('One victim of one fault', {
       },
     ),
   ),
-  isRaceOpen: optional(flag('In a rollout: the server came back as a second master')),
+  isRaceOpen: optional(
+    flag('In a rollout: the server was back as a master when the Sentinels set out to replace it'),
+  ),
   missed: optional(
     flag(
       'The fault did not hit this target, as when a rollout stops before it. Its mode does not apply',
