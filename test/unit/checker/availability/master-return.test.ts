@@ -1,5 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { masterReturn } from '../../../../src/checker/availability/master-return.ts';
+import {
+  isRolloutRaceOpen,
+  masterReturn,
+} from '../../../../src/checker/availability/master-return.ts';
 import { budgetOf } from '../../../../src/checker/availability/outage/budget.ts';
 import { beyondTheRun } from '../../../../src/report/text/projection-text.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
@@ -40,6 +43,23 @@ test('only a new process after a kill or a deletion is a return', () => {
   expect(returned(10_500, elected, { runId: 'run-0' })).toBeNull();
   expect(returned(10_500, elected, { name: 'node-stop' })).toBeNull();
 });
+
+test.each([
+  ['is a master when the Sentinels declare it down', true, 10_500, null, 12e6],
+  ['is back before they notice', false, 10_500, null, null],
+  ['is back as a replica', false, 10_500, 1, 12e6],
+  ['waits until their election has failed', false, 30_000, null, 12e6],
+])(
+  'in a rollout without a promotion, the master %s, so the race is open: %s',
+  (_, isOpen, atMs, master, failedUs) => {
+    const old = serverView(0, master);
+    const view = { ...old, server: { ...old.server, runId: 'new' } };
+    const fault = indexedFault({ name: 'rolling-restart', before: worldOf(0) });
+    const run = { ...runIndexOf([]), events: [at(atMs, { kind: 'view', view })], faults: [fault] };
+    const target = { pod: old.pod, uid: old.uid, role: 'master' };
+    expect(isRolloutRaceOpen(run, fault, target, { ...noElection, failedUs })).toBe(isOpen);
+  },
+);
 
 test('the result calls the race open only with a short detection time', () => {
   const lines = (silenceMs) =>
