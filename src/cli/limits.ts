@@ -183,7 +183,7 @@ export const ruleLimits: LimitsById<string> = {
   ],
   'claims-left-behind': [
     'Lint does not compare the PersistentVolumeClaims that an operator creates. It also misses that Redis leaves its volumes behind when it moves to or from the namespace `default`, or a namespace that the manifests do not name. Set `fail-on: warning`, so that the skipped upgrade fails the step.',
-    'A plan that switches to another set-up can look like a renamed StatefulSet. Suppress `claims-left-behind` for that pull request.',
+    'A plan that switches to another set-up can look like a renamed StatefulSet, if other files change too. Suppress `claims-left-behind` for that pull request.',
   ],
   'immutable-field-changed': [
     "Lint does not compare objects that are left out, bare Pods, custom resources, PersistentVolumes, StorageClasses, or the data of a chart's or an encrypted Secret.",

@@ -4,11 +4,12 @@ import { isComparison, isOfRelease } from './catalogue.ts';
 import { lintObjects } from './findings.ts';
 import type { LintFinding } from './result.ts';
 
-/** The findings of a base by itself. A wrong annotation there must not block its repair. */
+/** The findings of a base by itself, also those that it suppresses. A wrong annotation there must not block its repair. */
 export function findingsOfBase(base: Source, selector: string | null): readonly LintFinding[] {
   try {
     const rest = { leftOut: base.leftOut, namespace: base.chart?.release.namespace };
-    return lintObjects(base.objects, { selector, rest }).findings;
+    const { findings, suppressed } = lintObjects(base.objects, { selector, rest });
+    return [...findings, ...suppressed];
   } catch (error) {
     if (error instanceof UsageError) return [];
     throw error;

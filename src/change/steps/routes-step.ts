@@ -63,7 +63,8 @@ async function install(head: RunHead, plan: Plan, runs: Runs): Promise<readonly 
   return readEvents(ran.reportDir);
 }
 
-async function installHead({ plan, runs, state }: RunningContext): Promise<readonly RunEvent[]> {
+async function installHead(context: RunningContext): Promise<readonly RunEvent[]> {
+  const { plan, runs, state, change } = context;
   const purpose = "the clients' routes without a fault, because only their settings change";
   // An earlier run's report would pass for this check's.
   openReportFolder(plan.reportDir).useReserve();
@@ -73,7 +74,8 @@ async function installHead({ plan, runs, state }: RunningContext): Promise<reado
   if (!clients) state.skipped(stage, `the set-up did not become healthy; see ${reportDir}`);
   const results = routeResults(events);
   for (const line of results ? sectionLines(routeTable(results)) : []) runs.say(line);
-  const unjudged = (clients ?? []).flatMap(({ workload, routes }) =>
+  const changed = clients?.filter(({ workload }) => change.routes.changed.includes(workload));
+  const unjudged = (changed ?? []).flatMap(({ workload, routes }) =>
     routes.flatMap((route) => {
       if (!route.counts) return [];
       if (stateOf(route) === 'unknown') return routeText(workload, route);
@@ -82,11 +84,7 @@ async function installHead({ plan, runs, state }: RunningContext): Promise<reado
     }),
   );
   if (unjudged.length > 0)
-    state.notes.push({
-      level: 'notice',
-      title: 'not judged',
-      text: shortened(unjudged).join('; '),
-    });
+    state.warn('not judged', shortened(unjudged).join('; '), { isGap: true });
   return events;
 }
 

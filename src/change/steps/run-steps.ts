@@ -1,8 +1,10 @@
 /** The steps of the check that make runs. */
 
+import { ofKind } from '../../checker/run-index.ts';
 import { upgradeFault } from '../../model/fault.ts';
+import { readEvents } from '../../stored/stored-evidence.ts';
 import { hasRoomForTwo } from '../../trials/runs.ts';
-import { hasStarted } from '../../trials/trial.ts';
+import { hasStarted, type Trial } from '../../trials/trial.ts';
 import type { Change } from '../change.ts';
 import type { Block, RunningContext } from '../context.ts';
 import type { Difference } from '../result.ts';
@@ -51,10 +53,21 @@ async function testFreshInstall(context: StepContext & ExperimentContext): Promi
   const { change, state, hasNewRoutes } = context;
   if (change.whyRun === null) return null;
   const block = await installStep(context);
+  if (state.fresh && hasUntriedProbe(state.fresh, context.differences))
+    state.notTested('the changed liveness probe, because its delay outlasts the run');
   // A warning about certain clients may come from their new routes.
   for (const { id, subjects } of state.fresh?.report.warnings ?? [])
     if (isSameRedis(context) && !(hasNewRoutes && subjects)) state.warningsOfBase.add(id);
   return block;
+}
+
+function hasUntriedProbe({ reportDir }: Trial, differences: readonly Difference[]): boolean {
+  return (
+    differences.some(({ field }) => field.includes('livenessProbe')) &&
+    ofKind(readEvents(reportDir), 'unprobed').some(({ probes }) =>
+      probes.some(({ state }) => state === 'delayed'),
+    )
+  );
 }
 
 async function testRoutes(context: StepContext): Promise<Block | null> {

@@ -135,6 +135,16 @@ test('a cluster that cannot be deleted turns a pass into an error, and leaves a 
   expect((await check({ upgrade: [outcome(unapplied)] }, options)).verdict).toBe('fail');
 });
 
+test.each([
+  ['delayed', true],
+  ['unreported', false],
+])('a new liveness probe that is %s is named as not tested: %s', async (state, isNamed) => {
+  edit(/( +)volumeMounts:/, '$1livenessProbe: {tcpSocket: {port: 6379}}\n$&');
+  const unprobed = { kind: 'unprobed', faultId: 'f1', probes: [{ state }] };
+  const { notes } = await check({}, { events: { 'fresh-install': [unprobed] } });
+  expect(notes.some(({ isGap, text }) => isGap && text.includes('liveness'))).toBe(isNamed);
+});
+
 describe('a worse failover', () => {
   const reported = { kind: 'server-profile', stage: 'before', settings: {} };
   const finding = { id: 'masterauth-missing', message: 'no masterauth', evidence: [], fix: {} };

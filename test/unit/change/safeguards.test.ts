@@ -74,6 +74,15 @@ test.each([
   expect(blocks).toBe(false);
 });
 
+test('an error that the base suppresses is not new without the suppression', async () => {
+  const parts = conf(aof, 'daemonize yes');
+  const annotations = { 'redis-k8s-chaos/lint-ignore': 'server-daemonizes' };
+  const head = conf(...parts.conf, 'hz 20');
+  const options = { failOn: 'error' };
+  expect((await check({ ...parts, annotations }, head, options)).blocks).toBe(false);
+  expect((await check(conf(aof), head, options)).blocks).toBe(true);
+});
+
 test.each([
   ['nothing else', 'a.yaml', false],
   ['the file that deploys them', 'b.yaml', true],
