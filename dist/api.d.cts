@@ -24,7 +24,7 @@ export type ChangeOptions = {
   readonly reportDir?: string | undefined;
   /** Gets each line of progress. If it throws, the run is stopped. */
   readonly onProgress?: ((line: string) => void) | undefined;
-  /** The path of a plan file, which the other options override. */
+  /** The path of a plan file, which the other options override. Without a set-up, the only plan. */
   readonly plan?: string | undefined;
   readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-hardened" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-hardened" | "sentinel-proxy" | "standalone" | undefined;
   readonly manifests?: ReadonlyArray<string> | string | undefined;
@@ -47,6 +47,32 @@ export type ChangeResult = {
   /** Whether the check fails. `fail-on` can block a change whose verdict is a pass. */
   readonly blocks: boolean;
   readonly reason: string;
+  /** Null if the sides were not compared, or the check ended without an answer. */
+  readonly comparison: "better" | "not-shown" | "same" | "worse" | null;
+  /** What the runs of either side failed. */
+  readonly failures: ReadonlyArray<{
+    /** `new` blocks. `old`: the base has it. `unreached`: the base always fails before it. `unproven`: too few runs show it, or it has no control. `cured`: only the base has it, in each of its runs. */
+    readonly state: "cured" | "new" | "old" | "unproven" | "unreached";
+    readonly message: string;
+    readonly cause: null | string;
+    readonly change: {
+      readonly failed: number;
+      readonly runs: number;
+    };
+    readonly base: {
+      readonly failed: number;
+      readonly runs: number;
+    };
+    readonly check: CheckId;
+    /** `install`, `rollout`, or a fault of the list. */
+    readonly step: string;
+    /** The part of the application or the client library; null for Redis itself. */
+    readonly subject: null | string;
+  }>;
+  /** Lint's errors, and the kinds of a worse failover, that only the base has. */
+  readonly curedFacts: ReadonlyArray<string>;
+  /** Whether the rollout lost writes that a restart of the base would lose too. */
+  readonly losesOldWrites: boolean;
   /** False when Redis is the same as in the base. */
   readonly changed: boolean;
   /** False when the base has no such set-up, or one that cannot be read. */
@@ -107,6 +133,8 @@ export type ChangeResult = {
       readonly confirm: string;
       /** For a client, a directive or an advisory rule, in a comparison: whether the first release lacks it. */
       readonly isNew?: boolean | undefined;
+      /** With a base: an error of a server that the base has too. */
+      readonly isOldError?: true | undefined;
     }>;
     readonly servers: ReadonlyArray<{
       /** `StatefulSet redis` */
@@ -630,6 +658,8 @@ export type ChangeResult = {
       /** Whom it concerns. */
       readonly subject?: string | undefined;
     }> | undefined;
+    /** An open race that the required check counts as this failure. In no stored report. */
+    readonly isRace?: true | undefined;
     /** What the check left out. Reports list these under `notJudged`, not here. */
     readonly exemptions?: ReadonlyArray<{
       readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-policy" | "route-unknown" | "route-untimed" | "stand-in-input" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
@@ -652,6 +682,8 @@ export type ChangeResult = {
       readonly lines: ReadonlyArray<string>;
     }> | undefined;
     readonly faultId?: string | undefined;
+    readonly faultIds?: ReadonlyArray<string> | undefined;
+    readonly isTemporary?: boolean | undefined;
     readonly client?: string | undefined;
     readonly probe?: string | undefined;
     readonly subjects?: ReadonlyArray<{
@@ -821,6 +853,8 @@ export type CheckResult = {
     readonly lines: ReadonlyArray<string>;
   }> | undefined;
   readonly faultId?: string | undefined;
+  readonly faultIds?: ReadonlyArray<string> | undefined;
+  readonly isTemporary?: boolean | undefined;
   readonly client?: string | undefined;
   readonly probe?: string | undefined;
   readonly subjects?: ReadonlyArray<{
@@ -988,7 +1022,7 @@ export type EditsOptions = {
   readonly reportDir?: string | undefined;
   /** Gets each line of progress. If it throws, the run is stopped. */
   readonly onProgress?: ((line: string) => void) | undefined;
-  /** The path of a plan file, which the other options override. */
+  /** The path of a plan file, which the other options override. Without a set-up, the only plan. */
   readonly plan?: string | undefined;
   readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-hardened" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-hardened" | "sentinel-proxy" | "standalone" | undefined;
   readonly manifests?: ReadonlyArray<string> | string | undefined;
@@ -1029,7 +1063,7 @@ export type FixOptions = {
   readonly reportDir?: string | undefined;
   /** Gets each line of progress. If it throws, the run is stopped. */
   readonly onProgress?: ((line: string) => void) | undefined;
-  /** The path of a plan file, which the other options override. */
+  /** The path of a plan file, which the other options override. Without a set-up, the only plan. */
   readonly plan?: string | undefined;
   readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-hardened" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-hardened" | "sentinel-proxy" | "standalone" | undefined;
   readonly manifests?: ReadonlyArray<string> | string | undefined;
@@ -1237,6 +1271,8 @@ export type LintFinding = {
   readonly confirm: string;
   /** For a client, a directive or an advisory rule, in a comparison: whether the first release lacks it. */
   readonly isNew?: boolean | undefined;
+  /** With a base: an error of a server that the base has too. */
+  readonly isOldError?: true | undefined;
 };
 
 /** What `lint --json` prints. */
@@ -1457,6 +1493,7 @@ export type Report = {
       readonly asMaster: boolean;
       readonly isRaceOpen: boolean;
     };
+    readonly isRaceOpen?: boolean | undefined;
     readonly missed?: boolean | undefined;
     readonly removed?: boolean | undefined;
     readonly timeline: {
@@ -1884,6 +1921,8 @@ export type Report = {
         readonly mustFail: ReadonlyArray<CheckId>;
         readonly overlap?: boolean | undefined;
         readonly when?: "gone" | "promoted" | "returned" | undefined;
+        readonly crash?: boolean | undefined;
+        readonly byDefault?: boolean | undefined;
       }> | undefined;
       readonly repetitions?: number | undefined;
       readonly minutes?: null | number | undefined;
@@ -1959,6 +1998,8 @@ export type Report = {
       readonly named?: boolean | undefined;
       readonly attempts?: number | undefined;
       readonly crash?: boolean | undefined;
+      readonly defaultCrash?: boolean | undefined;
+      readonly defaultClaims?: boolean | undefined;
       readonly keepGoing?: boolean | undefined;
     };
     readonly load: {
@@ -2039,6 +2080,51 @@ export type Report = {
     readonly reportDir: string;
     readonly compress?: boolean | undefined;
     readonly keep: "always" | "never" | "on-failure";
+  };
+  readonly faultList: {
+    readonly steps: ReadonlyArray<{
+      readonly fault: FaultName;
+      readonly target: null | {
+        readonly kind: "any-master";
+      } | {
+        readonly kind: "any-replica";
+      } | {
+        readonly kind: "each-master";
+      } | {
+        readonly kind: "master-of";
+        readonly key: string;
+      } | {
+        readonly kind: "master-of-slot";
+        readonly slot: number;
+      } | {
+        readonly kind: "pod";
+        readonly name: string;
+      } | {
+        readonly kind: "random";
+      } | {
+        readonly kind: "replica-of";
+        readonly key: string;
+      } | {
+        readonly kind: "replica-of-slot";
+        readonly slot: number;
+      } | {
+        readonly kind: "sentinel";
+      };
+      readonly hold: "auto" | "none";
+      readonly awayMs: null | number;
+      readonly graceSeconds: null | number;
+      readonly strength?: string | undefined;
+      readonly durationMs?: number | undefined;
+      readonly return?: "after-election" | "before-election" | "during-election" | undefined;
+      readonly pauseMs: number;
+      readonly mustFail: ReadonlyArray<CheckId>;
+      readonly overlap?: boolean | undefined;
+      readonly when?: "gone" | "promoted" | "returned" | undefined;
+      readonly crash?: boolean | undefined;
+      readonly byDefault?: boolean | undefined;
+    }>;
+    readonly repetitions: number;
+    readonly minutes: null | number;
   };
   readonly data?: undefined | {
     readonly keys: number;
@@ -2397,7 +2483,7 @@ export type RunOptions = {
   readonly reportDir?: string | undefined;
   /** Gets each line of progress. If it throws, the run is stopped. */
   readonly onProgress?: ((line: string) => void) | undefined;
-  /** The path of a plan file, which the other options override. */
+  /** The path of a plan file, which the other options override. Without a set-up, the only plan. */
   readonly plan?: string | undefined;
   readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-hardened" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-hardened" | "sentinel-proxy" | "standalone" | undefined;
   readonly manifests?: ReadonlyArray<string> | string | undefined;
@@ -2416,7 +2502,7 @@ export type RunOptions = {
 
 /** What is tested. Each option is the flag of its name; paths start at the working folder. */
 export type SetupOptions = {
-  /** The path of a plan file, which the other options override. */
+  /** The path of a plan file, which the other options override. Without a set-up, the only plan. */
   readonly plan?: string | undefined;
   readonly topology?: "cluster" | "cluster-auth" | "cluster-dns" | "cluster-handover" | "cluster-hardened" | "cluster-tls" | "sentinel" | "sentinel-claims" | "sentinel-handover" | "sentinel-hardened" | "sentinel-proxy" | "standalone" | undefined;
   readonly manifests?: ReadonlyArray<string> | string | undefined;
