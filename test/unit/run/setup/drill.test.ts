@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { weakenedAssertions } from '../../../../src/change/compare/weaker-plan.ts';
+import { weakenedFields } from '../../../../src/change/compare/weaker-plan.ts';
 import { isDrill } from '../../../../src/fault/catalogue.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { longestGapMs } from '../../../../src/kube/validation/cron-schedule.ts';
@@ -106,12 +106,8 @@ test.each([
 });
 
 test('adding or raising restoreLoss weakens a plan, and lowering or removing it does not', () => {
-  const none = planOf().assert;
-  const [low, high] = [
-    { ...none, restoreLossMs: 1 },
-    { ...none, restoreLossMs: 2 },
-  ];
-  expect(weakenedAssertions(none, low)).toEqual(['assert.restoreLoss is added']);
-  expect(weakenedAssertions(low, high)).toEqual(['assert.restoreLoss is raised']);
-  expect([...weakenedAssertions(high, low), ...weakenedAssertions(low, none)]).toEqual([]);
+  const [none, low, high] = [{}, { restoreLossMs: 1 }, { restoreLossMs: 2 }];
+  expect(weakenedFields(none, low)).toEqual(['restoreLossMs']);
+  expect(weakenedFields(low, high)).toEqual(['restoreLossMs']);
+  expect([...weakenedFields(high, low), ...weakenedFields(low, none)]).toEqual([]);
 });
