@@ -36,7 +36,7 @@ inputs:
     required: false
     default: 'false'
   fault:
-    description: 'the fault to inject under load: master-delete, replica-delete, proxy-delete, sentinel-delete, long-outage, shard-delete, all-delete, late-master, reused-address, all-delete-with-claims, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, container-restart, process-pause, stall, blackhole, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, all-reboot, loss, dns, delay, maxmemory, busy-script, disk-full, disk-stall, power-loss, reshard, failover, scale, operator-away, noop, none (default: master-delete)'
+    description: 'the fault to inject under load: master-delete, replica-delete, proxy-delete, sentinel-delete, all-sentinels-delete, long-outage, shard-delete, all-delete, late-master, reused-address, all-delete-with-claims, pod-zero, start-without-dns, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, container-restart, process-pause, stall, blackhole, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, all-reboot, loss, dns, delay, maxmemory, busy-script, disk-full, disk-stall, power-loss, reshard, failover, scale, operator-away, noop, none (default: master-delete)'
     required: false
   provider:
     description: 'the Kubernetes to run on (auto: embedded if this machine can run it, otherwise kind): auto, embedded, kind, kubeconfig (default: kind)'
@@ -192,7 +192,7 @@ inputs:
     description: 'the target server, resolved just before the fault: master-of:KEY, master-of-slot:N, replica-of:KEY, replica-of-slot:N, any-master, each-master, any-replica, random, sentinel, pod:NAME (default: the fault''s own; with several faults, the master of the next shard each time)'
     required: false
   beside:
-    description: 'another fault after the first one, on the same set-up, to compare how long writes stop (process-kill: without a shutdown): master-delete, replica-delete, proxy-delete, sentinel-delete, long-outage, shard-delete, all-delete, late-master, reused-address, all-delete-with-claims, pod-zero, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, container-restart, process-pause, stall, blackhole, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, all-reboot, loss, dns, delay, maxmemory, busy-script, disk-full, disk-stall, power-loss, reshard, failover, scale, operator-away, noop, none'
+    description: 'another fault after the first one, on the same set-up, to compare how long writes stop (process-kill: without a shutdown): master-delete, replica-delete, proxy-delete, sentinel-delete, all-sentinels-delete, long-outage, shard-delete, all-delete, late-master, reused-address, all-delete-with-claims, pod-zero, start-without-dns, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, container-restart, process-pause, stall, blackhole, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, all-reboot, loss, dns, delay, maxmemory, busy-script, disk-full, disk-stall, power-loss, reshard, failover, scale, operator-away, noop, none'
     required: false
   operator:
     description: 'Deployment of the operator that operator-away scales down (default: the one whose service account may create pods)'

@@ -5,6 +5,7 @@
 # That a commit is harmless is our reading of its diff. That, `change` and `baseDefect` are model-labelled too.
 charts:
   bitnami-redis: {clone: bitnami, path: bitnami/redis}
+  bitnami-valkey: {clone: bitnami, path: bitnami/valkey}
   cagriekin-redis: {clone: cagriekin, path: redis} # cagriekin/charts
   cloudpirates-redis: {clone: cloudpirates, path: charts/redis}
   cloudpirates-valkey: {clone: cloudpirates, path: charts/valkey}
@@ -124,6 +125,7 @@ fixes:
     chart: helmforge-valkey
     values: *helmforge
     crash: false
+    guided: true
     defect: A restarted Sentinel watches a replica as its master.
     signs: [sentinels-agree]
   - commit: 7a1843b
@@ -137,6 +139,61 @@ fixes:
     values: *bitnami
     defect: The handover loses writes.
     signs: [handover-without-write-pause]
+  - commit: 3e7c2a2c
+    chart: cloudpirates-redis
+    values: *sentinel
+    crash: false
+    defect: A starting pod waits minutes for a peer that does not answer.
+    signs: [topology-converged, ip-rewrite, replication-restored]
+  - commit: 61aca75
+    chart: dandydeveloper-redis-ha
+    values: {replicas: 3}
+    crash: false
+    defect: The split-brain sidecar restarts a server on one disagreement, also in the middle of a failover.
+    signs: [topology-converged]
+  - commit: 740b7b4f
+    chart: helmforge-valkey
+    values: *helmforge
+    crash: false
+    defect: A master stops without a failover, may start again as a master during one, and Sentinels have no stable identity.
+    signs: [handover-gone, returned-during-election, restarted-as-master, stale-sentinel-entries, no-ghosts]
+  - commit: e89cc57c
+    chart: groundhog2k-redis
+    values: {haMode: {enabled: true, downAfterMilliseconds: 5000, failoverWait: 10}, storage: {requestedSize: 1Gi}}
+    crash: false
+    guided: true
+    defect: A pod that starts while DNS fails finds no master and becomes a second one.
+    signs: [single-master, restarted-as-master, old-master-not-demoted, sentinels-agree]
+  - commit: 0abe808
+    chart: valkey-io-valkey
+    values:
+      replica: {enabled: true, persistence: {size: 1Gi}}
+      auth:
+        enabled: true
+        usersExistingSecret: valkey-users
+        aclUsers: {default: {permissions: "~* &* +@all", passwordKey: default-pw}}
+    template: {apiVersion: v1, kind: Secret, metadata: {name: valkey-users}, stringData: {default-pw: only-for-tests}}
+    crash: false
+    defect: A replica looks for its password under the user's name, not under passwordKey.
+    signs: [topology-formed, replica-cannot-sync]
+  - commit: 18f113584f
+    chart: bitnami-redis
+    values: *bitnami
+    guided: true
+    defect: Containers that restart while no Sentinel answers forget the last master, and each takes itself for the master.
+    signs: [single-master, restarted-as-master, old-master-not-demoted, sentinels-agree]
+  - commit: 1d3ed00f28
+    chart: bitnami-valkey
+    values: *bitnami
+    defect: The hook never recognises the master, so it starts no failover.
+    signs: [handover-gone]
+  - commit: 31c5da8
+    chart: dandydeveloper-redis-ha
+    values: {replicas: 3}
+    crash: false
+    guided: true
+    defect: The split-brain sidecar ignores SIGTERM, so a deleted pod stays for its whole grace period.
+    signs: [grace-used-up]
 
 # Each changes the servers' pods, and is taken as it was.
 harmless:

@@ -29,6 +29,7 @@ const benchmarks = {
   probes: 'probes.ts',
   'pull-request': 'pull-request.ts',
   redact: 'redact.ts',
+  'hard-starts': 'hard-starts.ts',
   'required-check': 'required-check.ts',
   routes: 'routes.ts',
   scale: 'scale.ts',

@@ -14,8 +14,8 @@ concurrency:
 jobs:
   redis-chaos:
     runs-on: ubuntu-latest
-    # A failure takes up to ten runs, and each may be repeated.
-    timeout-minutes: 120
+    # A check takes up to 25 runs, and each may be repeated.
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:

@@ -71,6 +71,8 @@ data:
     peer() { echo "${POD_NAME%-*}-$1.${name#*.}"; }
     say() { echo "$(date +%T) $*"; }
     pause() { sleep 0.5 & wait $!; }
+    # Without DNS no peer answers, as on the first start, and a Sentinel cannot follow a new master's name.
+    await_dns() { while getent hosts kubernetes.default.svc >/dev/null 2>&1; [ $? = 2 ]; do pause; done; }
 
     cli() { timeout 2 redis-cli --raw "$@" 2>/dev/null; }
     role_of() { cli -h "$1" role | head -n 1; }
@@ -113,6 +115,7 @@ data:
     #!/bin/sh
     # Usage: redis.sh PROGRAM
     . /conf/common.sh
+    await_dns
     # A full copy leaves a dump.rdb behind even with `save ""`. A master whose container starts anew would load
     # that old one, and its replicas would throw away what they have.
     rm -rf /data/dump.rdb /data/appendonlydir
@@ -148,6 +151,7 @@ data:
     #!/bin/sh
     # Usage: sentinel.sh PROGRAM
     . /conf/common.sh
+    await_dns
     # Also on a master that is down: the others may need this vote to replace it.
     while :; do
       view=$(newest); epoch=${view% *}; master=${view#* }

@@ -25,6 +25,8 @@ interface Commit {
   readonly values?: object;
   /** A key of `manifests`, in place of a chart and its values. */
   readonly manifests?: string;
+  /** An object that the chart needs, which both sides get as a template. */
+  readonly template?: object;
   readonly crash?: false;
   /** For a fix. */
   readonly defect?: string;
@@ -79,6 +81,7 @@ function checkOut(clones: string, one: Commit, revision: string, dir: string): v
   const { dependencies = [] } = parse(readFileSync(join(chartDir, 'Chart.yaml'), 'utf8'));
   for (const { name } of dependencies)
     unpack(join(dirname(path), name), join(chartDir, 'charts', name));
+  if (one.template) writeFileSync(join(chartDir, 'templates/added.yaml'), stringify(one.template));
   writeFileSync(join(dir, 'values.yaml'), stringify(one.values));
 }
 
@@ -112,6 +115,32 @@ function check(dir: string, cli: string, flags: readonly string[]): Promise<void
       done();
     });
   });
+}
+
+/** A block of lint for another reason would hide what the runs find, so it is waived once. */
+async function checkPastLint(
+  one: Commit,
+  dir: string,
+  cli: string,
+  flags: readonly string[],
+): Promise<void> {
+  const startMs = performance.now();
+  await check(dir, cli, flags);
+  const result = keptResult(dirname(dir), one);
+  const ids = result?.lint?.findings.flatMap(({ id, blocks }) => (blocks ? id : [])) ?? [];
+  const waived =
+    result?.runs.length === 0 && one.signs && outcomeOf(one, result) !== 'caught'
+      ? [...new Set(ids)]
+      : [];
+  if (waived.length > 0) {
+    const file = join(dir, 'change', planPath);
+    const plan = parseDocument(readFileSync(file, 'utf8'));
+    plan.setIn(['assert', 'acceptRegression'], waived.join(', '));
+    writeFileSync(file, String(plan));
+    await check(dir, cli, flags);
+  }
+  const minutes = (performance.now() - startMs) / 60_000;
+  writeFileSync(join(dir, 'measured.json'), JSON.stringify({ minutes, waived }));
 }
 
 /** Answers each run with the kept report of its name. A run that was set aside came first. */
@@ -198,13 +227,19 @@ function countOf(label: string, commits: readonly Commit[], keep: string): strin
   return `${commits.length} ${label}: ${outcomes.join(', ')}`;
 }
 
-function rowOf(one: Commit, result: ChangeResult | null): string {
+function rowOf(one: Commit, keep: string): string {
+  const result = keptResult(keep, one);
+  const file = join(keep, one.commit, 'measured.json');
+  const { minutes, waived = [] }: { minutes?: number; waived?: string[] } = existsSync(file)
+    ? JSON.parse(readFileSync(file, 'utf8'))
+    : {};
   const why = result && (blocksOf(result).join(', ') || badgeOf(result));
   const cells = [
     `${one.chart ?? one.manifests} ${one.commit}${one.guided ? ' †' : ''}`,
     one.defect ?? one.change,
     result ? outcomeOf(one, result) : 'not run',
-    why ?? '',
+    [why ?? '', ...waived.map((id) => `waived: ${id}`)].join('; '),
+    minutes?.toFixed(0) ?? '',
   ];
   return `| ${cells.join(' | ')} |`;
 }
@@ -240,13 +275,15 @@ export async function measureRealFixes(args: string[]): Promise<number> {
       const dir = join(keep, one.commit);
       if (!values.again) {
         prepare(resolve(values.clones ?? ''), one, dir, cli);
-        await check(dir, cli, args.slice(end + 1));
+        await checkPastLint(one, dir, cli, args.slice(end + 1));
       } else if (existsSync(join(dir, 'change/report/report.json'))) await checkAgain(dir);
     }
   };
   await Promise.all(Array.from({ length: values.again ? 1 : Number(values.jobs) }, work));
-  console.log('| commit | defect or change | outcome | what blocks |\n|---|---|---|---|');
-  for (const one of all) console.log(rowOf(one, keptResult(keep, one)));
+  console.log(
+    '| commit | defect or change | outcome | what blocks | minutes |\n|---|---|---|---|---|',
+  );
+  for (const one of all) console.log(rowOf(one, keep));
   if (values['held-out']) {
     const defective = all.filter(({ baseDefect }) => baseDefect);
     console.log(`\n${countOf('held-out commits', all, keep)}`);

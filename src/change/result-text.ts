@@ -28,7 +28,11 @@ const maxFields = 8;
 const maxObjects = 4;
 /** What a reviewer reads of a comment. The titles of its folds bring that to 300 words. */
 const maxOpenWords = 250;
-export const stageNames = { 'fresh-install': 'Fresh install', upgrade: 'Upgrade from the base' };
+export const stageNames = {
+  'fresh-install': 'Fresh install',
+  upgrade: 'Upgrade from the base',
+  'hard-start': 'Hard start',
+};
 
 /** A finding of lint or of the routes, a run's warning, or a note, which has no link. */
 interface Item {

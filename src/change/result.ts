@@ -110,7 +110,7 @@ export interface ChangeLint extends LintResult {
 }
 
 export interface ChangeRun {
-  readonly stage: 'fresh-install' | 'upgrade';
+  readonly stage: 'fresh-install' | 'upgrade' | 'hard-start';
   readonly reportDir: string;
   /** Without what is waived or the base's fault. The stored report keeps the run's own verdict. */
   readonly report: Report;

@@ -37,8 +37,9 @@ import { replicaDelete } from './pods/replica-delete.ts';
 import { reusedAddress } from './pods/reused-address.ts';
 import { rollingRestart } from './pods/rolling-restart.ts';
 import { scale } from './pods/scale.ts';
-import { sentinelDelete } from './pods/sentinel-delete.ts';
+import { allSentinelsDelete, sentinelDelete } from './pods/sentinel-delete.ts';
 import { shardDelete } from './pods/shard-delete.ts';
+import { startWithoutDns } from './pods/start-without-dns.ts';
 import { twoMasters } from './pods/two-masters.ts';
 import { upgrade } from './pods/upgrade.ts';
 import { busyScript } from './server/busy-script.ts';
@@ -52,11 +53,13 @@ const catalogue: Readonly<Record<FaultName, Fault>> = {
   'replica-delete': replicaDelete,
   'proxy-delete': proxyDelete,
   'sentinel-delete': sentinelDelete,
+  'all-sentinels-delete': allSentinelsDelete,
   'shard-delete': shardDelete,
   'all-delete': allDelete,
   'late-master': lateMaster,
   'reused-address': reusedAddress,
   'pod-zero': podZero,
+  'start-without-dns': startWithoutDns,
   'two-masters': twoMasters,
   'delete-with-claim': deleteWithClaim,
   'all-delete-with-claims': allDeleteWithClaims,

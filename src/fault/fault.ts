@@ -236,6 +236,8 @@ export interface FaultTraits extends DoseTraits {
   readonly returnsOlderFiles?: true;
   /** A server of another shard must get an old address of the first victim's shard. */
   readonly reusesAddress?: true;
+  /** The victim's replacement starts while its lookups fail, which a dose must prove. */
+  readonly startsWithoutDns?: true;
   /** The victim's volume is deleted too. */
   readonly takesClaim?: true;
   /** The fault is a restore drill: no claim excuses its failures, and its pods are confined. */

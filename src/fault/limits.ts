@@ -18,6 +18,11 @@ export const faultLimits: LimitsById<FaultName> = {
     'Proxies and Sentinels in pods of their own are not restarted if an operator owns their workload, or if it does not roll by itself.',
   ],
   'sentinel-delete': ['The Sentinel is not held, and no failover is forced while it is away.'],
+  'start-without-dns': [
+    'Every pod that is created during these 20 s lacks DNS, such as that of a CronJob.',
+    "Alpine's resolver ignores a refusal, so its lookups fail after 5 s instead of at once. The embedded provider always uses the resolver of its host.",
+    'The 20 s begin with the first init container, so a script that runs later finds DNS healed.',
+  ],
   'reused-address': [
     'The fault is refused for an ordered StatefulSet, which starts no pod after one that is kept down. Such a cluster can still copy the wrong shard after a reboot.',
     "An address belongs to a node, so the fault needs a server of another shard on a master's node. It is inconclusive if that server returns on another node, or if another pod takes the address first.",

@@ -19,6 +19,12 @@ export function asksForCrash(faults: FaultPlan): boolean {
   return (faults.crash ?? faults.defaultCrash ?? false) && hasDefaultFaults(faults);
 }
 
+/** Whether the default faults would delete a Sentinel that has a pod of its own. */
+export function mayDeleteSentinel({ faults, setup, assert }: Plan): boolean {
+  // Its failure could stand in for one that the plan expects.
+  return hasDefaultFaults(faults) && !setup.existing && !assert.mustFail?.length;
+}
+
 /** Whether the plan leaves its deletions to the run, which aims one at an election of Sentinels. */
 export function mayAimReturn({ faults, provider, setup }: Plan): boolean {
   if (!hasDefaultFaults(faults) || faults.hold !== 'auto') return false;

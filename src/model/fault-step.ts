@@ -32,17 +32,19 @@ function withOwnHold(step: FaultStep): FaultStep {
   return step.fault === 'stall' ? { ...step, hold: 'none', awayMs: null } : step;
 }
 
-/** What ends the default faults. The plan's hold, grace period and target are for its deletions. */
-export const crashStep: FaultStep = {
-  fault: 'process-kill',
+/** A Sentinel in a pod of its own may come back ready, and monitor nothing. */
+export const sentinelStep: FaultStep = {
+  fault: 'sentinel-delete',
   target: null,
   hold: 'auto',
   awayMs: null,
   graceSeconds: null,
   pauseMs: 0,
   mustFail: [],
-  crash: true,
 };
+
+/** What ends the default faults. The plan's hold, grace period and target are for its deletions. */
+export const crashStep: FaultStep = { ...sentinelStep, fault: 'process-kill', crash: true };
 
 /** Whether a deletion holds its pod only so long that the server returns during the election. */
 export function isAimed(step: Pick<FaultStep, 'fault' | 'return'>): boolean {

@@ -30,6 +30,8 @@ export interface BatteryEntry {
    * which hides every start script that assumes so.
    */
   readonly afterFailover?: true;
+  /** Few set-ups are built for it, so it decides only if every class is claimed, or `--only` names it. */
+  readonly needsEveryClaim?: true;
   /** Needs two servers on one node, so the row has fewer nodes than a plan that keeps them apart. */
   readonly sharesNodes?: true;
   /** A description, for a row that is not named after its fault. */
@@ -101,9 +103,20 @@ export const battery: readonly BatteryEntry[] = [
       thenMaster('returned'),
     ],
   },
+  { ...row('start-without-dns', 2), needsEveryClaim: true, needsFailover: true, risksData: true },
+  {
+    ...row('all-sentinels-delete', 1),
+    needsEveryClaim: true,
+    afterFailover: true,
+    risksData: true,
+  },
   // On kind, its worker may need a new cluster.
   { ...row('all-reboot', 3), risksData: true, afterFailover: true },
 ];
+
+export function needsEveryClaim({ id }: Pick<BatteryEntry, 'id'>): boolean {
+  return battery.some((one) => one.id === id && one.needsEveryClaim);
+}
 
 export const batteryIds = battery.map(({ id }) => id);
 

@@ -7,6 +7,7 @@ import type { PullRefusal, ReplacedImage } from '../model/report.ts';
 import type { ProcessResult } from '../platform/process.ts';
 import type { StalledDisk } from './disk-stall.ts';
 import type { Disturbance, DisturbanceProof, Disturbed, PodRef } from './disturbance.ts';
+import type { RefusedDns } from './dns-refusal.ts';
 
 /**
  * Things that only some providers can do. A fault names those that it needs, and is refused before
@@ -274,6 +275,11 @@ export interface Provider extends LogReader {
     options: { readonly faultId: string; readonly healAfterMs: number },
     signal: AbortSignal,
   ): Promise<Disturbed>;
+  /** Refuses the lookups of every pod that is created from now on. It heals as `disturb` does. */
+  refuseDns?(
+    options: { readonly name: string; readonly healAfterMs: number },
+    signal: AbortSignal,
+  ): Promise<RefusedDns>;
   /**
    * Breaks a worker node with all its pods. `stop` is a power failure. `cut` disconnects the node,
    * while its pods go on and reach each other (embedded only). The node comes back after

@@ -48,6 +48,8 @@ const askLines = ({
 }: SentinelQuery) => [
   '# Follow the master that the Sentinels name. While it does not answer, wait for the failover.',
   ...askFunction(hosts, sentinelCli),
+  '# Without DNS no Sentinel answers, as on the first start. getent then exits with 2.',
+  'while getent hosts kubernetes.default.svc >/dev/null 2>&1; [ $? = 2 ]; do sleep 1; done',
   `ask_until=$(($(date +%s) + ${waitSeconds}))`,
   'while [ "$(date +%s)" -lt "$ask_until" ]; do',
   `  answer=$(ask_sentinels ${masterName === null ? 'masters' : `master ${masterName}`} | awk '`,

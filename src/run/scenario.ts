@@ -1,3 +1,4 @@
+import { loneSentinels } from '../fault/companions.ts';
 import { attemptId } from '../model/event/fault.ts';
 import type { PhaseName } from '../model/event/lifecycle.ts';
 import { overlappingNumbers } from '../model/fault-step.ts';
@@ -205,6 +206,8 @@ async function injectFaults(
     awaitHealthy(context, currentExpectation(context, expectation), 0, healthyAgainMs);
   const obstacleOf = (violation: () => Promise<string | null>) => async () =>
     (await violation()) ?? ((await isHealthy()) ? null : 'the set-up is not healthy again');
+  const pods = loneSentinels(context.recorder.world).map(({ pod }) => pod);
+  if (pods.length > 0) context.recorder.record({ kind: 'sentinel-pods', pods });
   using _announcing = announceFaults(context);
   await campaign(context, {
     failover: inject,

@@ -1,5 +1,10 @@
 /** Expands a plan into the list of its faults. No other code asks how they were chosen. */
-import { asksForCrash, hasDefaultCount, mayAimReturn } from '../model/default-faults.ts';
+import {
+  asksForCrash,
+  hasDefaultCount,
+  mayAimReturn,
+  mayDeleteSentinel,
+} from '../model/default-faults.ts';
 import type { RunEvent } from '../model/event.ts';
 import { defaultFault } from '../model/fault.ts';
 import {
@@ -7,6 +12,7 @@ import {
   type FaultList,
   type FaultStep,
   faultId,
+  sentinelStep,
   stepsOf,
   withReturn,
 } from '../model/fault-step.ts';
@@ -19,6 +25,8 @@ export interface ListFacts {
   readonly topology: Pick<Topology, 'failovers' | 'timing' | 'defaults'>;
   /** Whether the first deletion's master may restart without all of its data. */
   readonly mayForget: boolean;
+  /** Left out by versions that deleted no Sentinel by default. */
+  readonly hasSentinelPods?: boolean;
 }
 
 /** Whether a plain delete may bring the server back without all of its data; by its pod's uid. */
@@ -40,7 +48,11 @@ export function losesDataOnRestart(
 export function listFacts(topology: ListFacts['topology'], events: readonly RunEvent[]): ListFacts {
   // Versions that did not record it held every victim.
   const isRecorded = events.some((event) => event.kind === 'snapshot' && event.mayForget === true);
-  return { topology, mayForget: isRecorded && losesDataOnRestart(events, faultId(1)) };
+  return {
+    topology,
+    mayForget: isRecorded && losesDataOnRestart(events, faultId(1)),
+    hasSentinelPods: events.some(({ kind }) => kind === 'sentinel-pods'),
+  };
 }
 
 /** The list of a run. It is final from the first fault on, whose snapshot gives the last fact. */
@@ -68,7 +80,9 @@ export function expandFaults(plan: Plan, facts: ListFacts): FaultList {
   if (!hasDefaultCount(faults)) return { steps: written, repetitions: failovers ?? 1, minutes };
   // No process can be killed on a user's cluster.
   const crash = asksForCrash(faults) && !isUsersCluster(provider.name) ? [crashStep] : [];
-  const steps = [...written.flatMap((step) => defaultRound(step, plan, facts)), ...crash];
+  const sentinel = facts.hasSentinelPods && mayDeleteSentinel(plan) ? [sentinelStep] : [];
+  const round = written.flatMap((step) => defaultRound(step, plan, facts));
+  const steps = [...round, ...sentinel, ...crash];
   return { steps: steps.map((step) => ({ ...step, byDefault: true })), repetitions: 1, minutes };
 }
 

@@ -45,11 +45,12 @@ export function stepNames({ steps, repetitions }: FaultList): readonly string[] 
   return repetitions === 0 ? [] : [...new Set(steps.map(stepName))];
 }
 
-export function stepsOfList(list: FaultList): StepOf {
+/** @param ranking the list of the other side, where that has further steps */
+export function stepsOfList(list: FaultList, ranking: FaultList = list): StepOf {
   return (id) => {
     const own = id === undefined ? null : stepOfFault(list, id);
     if (own === null) return { step: installStep, rank: 1 };
-    return { step: stepName(own), rank: stepNames(list).indexOf(stepName(own)) + 1 };
+    return { step: stepName(own), rank: stepNames(ranking).indexOf(stepName(own)) + 1 };
   };
 }
 
@@ -98,7 +99,7 @@ export function withOpenRaces(report: Report, stepOf: StepOf): Report {
     const { step } = stepOf(faultId) ?? {};
     const isNew = (id: CheckId) =>
       step && !seen.some((one) => one.check === id && one.step === step);
-    const observed = `the race is open: ${target.pod} came back as a master beside the Sentinels' election`;
+    const observed = `the race is open: ${target.pod} came back as a master although the Sentinels replace it`;
     return raceChecks.filter(isNew).map((id): Finding => {
       const texts = { expected: checkTraits[id].passesWhen, observed, headline: observed };
       return {
@@ -119,5 +120,5 @@ export function withOpenRaces(report: Report, stepOf: StepOf): Report {
 
 /** After a kill, the timers alone make the race open, and nothing was seen. */
 function isRaceOpen({ name, return: returned, isRaceOpen }: FaultRecord): boolean {
-  return (name === defaultFault ? returned?.isRaceOpen : isRaceOpen) === true;
+  return isRaceOpen ?? (name === defaultFault && returned?.isRaceOpen === true);
 }

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import type { KubeObject } from '../../src/model/kube/kube-object.ts';
 import type { Disturbance, Disturbed } from '../../src/provider/disturbance.ts';
 import { barePod, containerOf, statusOf, type Workbench } from './workbench.ts';
@@ -48,6 +48,26 @@ export function disturbanceContract(bench: Workbench): void {
       const { hit, detail } = await disturbed.proof(bench.signal);
       return hit || detail;
     });
+
+  // Every new pod loses its DNS meanwhile.
+  test('refused DNS fails the lookups of a new pod at once, and of no old one', {
+    concurrent: false,
+  }, async (context) => {
+    const { provider, signal } = bench;
+    if (!provider.refuseDns) context.skip();
+    const resolves = async (pod: string) =>
+      await bench.sh(pod, 'timeout 3 getent hosts kubernetes.default.svc >/dev/null; echo $?');
+    const [old] = await servers('had-dns', ['had-dns']);
+    const dns = await provider.refuseDns({ name: 'rkc-f1-dns', healAfterMs: 120_000 }, signal);
+    onTestFinished(() => dns.heal(AbortSignal.timeout(20_000)));
+    const [added] = await servers('no-dns', ['no-dns']);
+    expect([await resolves('had-dns'), await resolves('no-dns')]).toEqual(['0', '2']);
+    expect(await dns.proof(refOf(added), signal)).toMatchObject({ hit: true });
+    expect(await dns.proof(refOf(old), signal)).toMatchObject({ hit: false });
+    await dns.heal(signal);
+    expect(await resolves('no-dns')).toBe('0');
+    expect(await dns.proof(refOf(added), signal)).toMatchObject({ hit: false });
+  });
 
   test('a cut: one peer gets no answer and others do; not twice; its node heals it by itself', async (context) => {
     if (!bench.provider.capabilities.has('node-access')) context.skip();

@@ -83,7 +83,7 @@ export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts 
   };
 }
 
-/** Where no replica takes over, writes also wait for a sidecar that keeps the old pod from going. */
+/** A sidecar that keeps the old pod from going delays its replacement too. */
 function overGrace(run: RunIndex, fault: IndexedFault, target: FaultTarget): Stop['overGrace'] {
   const isSeenStopping = during(ofKind(run.events, 'pod'), fault).some(
     ({ pod }) => pod.uid === target.uid && pod.terminating,
@@ -91,10 +91,7 @@ function overGrace(run: RunIndex, fault: IndexedFault, target: FaultTarget): Sto
   // A pod may be gone within one poll.
   if (!isSeenStopping) return [];
   const servers = usedUpGrace(run, fault, target)?.map(({ subject }) => subject) ?? null;
-  const isAwaited =
-    run.timing.promotion === null &&
-    fault.before.pods.get(target.uid)?.pod.owner?.kind === 'StatefulSet';
-  return servers?.length === 0 && isAwaited && podUsedUpGrace(run, fault, target)
+  return servers?.length === 0 && podUsedUpGrace(run, fault, target)
     ? [`pod ${target.pod}`]
     : servers;
 }

@@ -6,10 +6,10 @@ import { formatMs } from '../../model/duration.ts';
 import type { AssertPlan } from '../../model/plan.ts';
 import { lossRuleIds } from '../../model/setting-rules.ts';
 import { serversOf } from '../../source/server/server.ts';
-import { isScript, mountedFiles, withoutComments } from '../../source/server/texts.ts';
 import type { Source } from '../../source/source.ts';
 import type { Difference, Regression } from '../result.ts';
 import type { FailoverFacts, Stop } from './failover-facts.ts';
+import { scriptsOf } from './start-inputs.ts';
 
 export interface FailoverSide {
   readonly facts: FailoverFacts;
@@ -83,23 +83,13 @@ const stopFields = ['command', 'args', 'lifecycle', 'image', 'terminationGracePe
 function stopInputs({ objects }: FailoverSide['source']) {
   const servers = serversOf(objects);
   const workloads = [...new Set(servers.map(({ workload }) => workload))];
-  const origins = servers.flatMap(({ inPod }) => inPod.steps.map(({ origin }) => origin));
-  const scripts = workloads
-    .flatMap((workload) => mountedFiles(objects, workload))
-    .filter(
-      ({ key, text, origin }) =>
-        isScript(text) ||
-        origins.some(({ object, path }) => object === origin.object && path.at(-1) === key),
-    );
   const specs = workloads.flatMap((workload) => [
     podSpecOf(workload),
     ...containersIn(workload).map(({ spec }) => spec),
   ]);
   return {
     fields: specs.map((spec) => stopFields.map((name) => spec[name])),
-    scripts: scripts.map(
-      ({ key, text }) => [key, withoutComments(text).replaceAll(/\n+/g, '\n')] as const,
-    ),
+    scripts: scriptsOf(objects, servers),
   };
 }
 

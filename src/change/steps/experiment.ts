@@ -26,7 +26,7 @@ export interface Experiment {
   /** A run of the base; or why it would show nothing. */
   readonly control: Run | string;
   readonly controlName: string;
-  readonly stepOf: StepOf;
+  stepsOf(trial: Trial): StepOf;
   rulingOn(trial: Trial): Ruling;
   /** The warnings of a run that are news. */
   warningsOf(trial: Trial): Report['warnings'];
@@ -53,18 +53,32 @@ export interface Judged {
   readonly baseFailsAt: number;
 }
 
+interface Sampled {
+  readonly samples: Readonly<Record<Side, readonly Sample[]>>;
+  readonly decision: Decision;
+  readonly whyNoControl: string | null;
+  /** A steady fact that made further runs needless. */
+  readonly steady: Block | null;
+}
+
 export async function judgeExperiment(
   experiment: Experiment,
   context: ExperimentContext,
 ): Promise<Judged> {
-  const { stage, first, stepOf } = experiment;
-  const { state } = context;
+  return gateExperiment(experiment, await runExperiment(experiment, context), context);
+}
+
+/** @returns the run of the change that ends the check, if there is one */
+export async function runExperiment(
+  experiment: Experiment,
+  context: ExperimentContext,
+): Promise<Sampled | Trial> {
+  const { first } = experiment;
   const samples: Record<Side, Sample[]> = { change: [], base: [] };
   let { control } = experiment;
-  const gate = ({ reportDir, failure }: Trial, report: Report) =>
-    gateRun({ stage, reportDir, report }, failure, context);
 
   function add(side: Side, given: Trial): void {
+    const stepOf = experiment.stepsOf(given);
     const hasVerdict = given.failure === null && given.report.verdict !== 'error';
     const seesRaces = hasVerdict && typeof control !== 'string';
     const trial = seesRaces ? { ...given, report: withOpenRaces(given.report, stepOf) } : given;
@@ -99,18 +113,17 @@ export async function judgeExperiment(
   }
 
   let ran: readonly (readonly [Side, Trial | null])[] = [['change', first]];
-  let decision: Decision;
-  let steady: Block | null | undefined;
   for (;;) {
     for (const [side, trial] of ran) {
       if (trial === null) continue;
-      if (side === 'change' && endsCheck(trial))
-        return { block: gate(trial, trial.report), trial, baseFailsAt: Infinity };
+      if (side === 'change' && endsCheck(trial)) return trial;
       add(side, trial);
     }
-    decision = blame(samples.change, typeof control === 'string' ? null : samples.base);
-    steady = decision.next.length > 0 ? await context.steadyBlock?.() : null;
-    if (steady || decision.next.length === 0) break;
+    const why = typeof control === 'string' ? control : null;
+    const decision = blame(samples.change, why === null ? samples.base : null);
+    const steady = (decision.next.length > 0 && (await context.steadyBlock?.())) || null;
+    if (steady || decision.next.length === 0)
+      return { samples, decision, whyNoControl: why, steady };
     const sides = decision.next.slice(0, context.hasRoom ? 2 : 1);
     const made = { change: samples.change.length, base: samples.base.length };
     const started = sides.map(
@@ -120,7 +133,20 @@ export async function judgeExperiment(
     await Promise.allSettled(started);
     ran = await Promise.all(started);
   }
+}
 
+export async function gateExperiment(
+  experiment: Experiment,
+  sampled: Sampled | Trial,
+  context: ExperimentContext,
+): Promise<Judged> {
+  const { stage } = experiment;
+  const { state } = context;
+  const gate = ({ reportDir, failure }: Trial, report: Report) =>
+    gateRun({ stage, reportDir, report }, failure, context);
+  if ('report' in sampled)
+    return { block: gate(sampled, sampled.report), trial: sampled, baseFailsAt: Infinity };
+  const { samples, decision, whyNoControl: why, steady } = sampled;
   const { suspects, compared, shownBy } = decision;
   const verdict = steady && suspects.length > 0 ? 'fail' : decision.verdict;
   const { trial, ruling, failures } = samples.change[shownBy] as Sample;
@@ -151,11 +177,11 @@ export async function judgeExperiment(
     block =
       verdict === 'fail' ? { ...steady, reason: `${steady.reason}, and ${block?.reason}` } : steady;
   } else if (block && verdict === 'fail') {
-    const isBlamed = typeof control !== 'string';
-    if (typeof control === 'string' && context.change.base)
+    const isBlamed = why === null;
+    if (why !== null && context.change.base)
       state.skipped(
         'control',
-        `no run of the base could show that the failure is old: ${control}`,
+        `no run of the base could show that the failure is old: ${why}`,
         'notice',
       );
     const violations = samples.change.flatMap((one) => one.ruling.violations);

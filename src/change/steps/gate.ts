@@ -24,7 +24,11 @@ export function isBlocking(verdict: Verdict, { failOnInconclusive }: ChangeConte
   return verdict === 'inconclusive' ? failOnInconclusive : verdict !== 'pass';
 }
 
-const subjects = { 'fresh-install': 'a fresh install', upgrade: 'the upgrade from the base' };
+const subjects = {
+  'fresh-install': 'a fresh install',
+  upgrade: 'the upgrade from the base',
+  'hard-start': 'a hard start',
+};
 const outcomes = {
   fail: 'fails',
   inconclusive: 'is inconclusive',

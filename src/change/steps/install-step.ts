@@ -1,7 +1,10 @@
 /** Puts a fresh install of the change through the plan's faults, and the base through the same. */
 
-import { withList } from '../../model/fault-step.ts';
+import { type FaultList, type FaultStep, sentinelStep, withList } from '../../model/fault-step.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { checkIds } from '../../model/verdict/checks.ts';
+import { serversOf } from '../../source/server/server.ts';
+import type { Source } from '../../source/source.ts';
 import { stepNames, stepsOfList } from '../../trials/failures.ts';
 import type { Trial } from '../../trials/trial.ts';
 import { earlyUpgrade } from '../../trials/upgrade-runs.ts';
@@ -12,10 +15,10 @@ import { type Experiment, type ExperimentContext, judgeExperiment } from './expe
 import { factsOf } from './failover-step.ts';
 import { findingsWithLossAllowed } from './reviewed-report.ts';
 import { planUpgrade } from './upgrade-step.ts';
-import { applyWaivers } from './waivers.ts';
+import { applyWaivers, type Ruling } from './waivers.ts';
 
 export async function installStep(context: ExperimentContext): Promise<Block | null> {
-  const { change, plan, runs, state, linted } = context;
+  const { change, plan, runs, state } = context;
   const { newImages } = change;
   const first = await install(context);
   state.fresh = first;
@@ -30,7 +33,11 @@ export async function installStep(context: ExperimentContext): Promise<Block | n
     const ofBase: Experiment['again'] = async (head) => {
       const own = basePlan(compared);
       const purpose = 'the base, to see whether it fails too';
-      const same = { ...own, faults: { ...faults, claims: own.faults.claims } };
+      const list = listForBase(faultList, compared.change.base.source);
+      const same = {
+        ...own,
+        faults: { ...withList(plan.faults, list), claims: own.faults.claims },
+      };
       const trial = await runInBase(compared, { ...head, purpose }, same);
       state.factsOfBase ??= factsOf(trial);
       return trial;
@@ -38,8 +45,6 @@ export async function installStep(context: ExperimentContext): Promise<Block | n
     return (await whyShared(context)) ?? ofBase;
   }
 
-  // A rule's waiver is for what that rule predicts, which only the rollout can show.
-  const waivers = linted?.waivers.filter(({ id }) => checkIds.some((one) => one === id)) ?? [];
   const { block, trial, baseFailsAt } = await judgeExperiment(
     {
       stage: 'fresh-install',
@@ -51,13 +56,8 @@ export async function installStep(context: ExperimentContext): Promise<Block | n
         ),
       control: await control(),
       controlName: 'base',
-      stepOf,
-      rulingOn: ({ report, reportDir }) =>
-        applyWaivers(report, {
-          waivers,
-          untestable: [],
-          withLossAllowed: () => findingsWithLossAllowed(reportDir, report),
-        }),
+      stepsOf: ({ report }) => stepsOfList(report.faultList, faultList),
+      rulingOn: (one) => rulingOnInstall(one, context),
       warningsOf: ({ report }) => report.warnings,
     },
     context,
@@ -70,6 +70,31 @@ export async function installStep(context: ExperimentContext): Promise<Block | n
   if (!block && unreached.length > 0)
     state.notTested(`nothing can block in ${unreached.join('; ')}, because a failure comes first`);
   return block ?? (objection ? { reason: objection, waysThrough: [] } : null);
+}
+
+export function rulingOnInstall(
+  { report, reportDir }: Trial,
+  { linted }: ExperimentContext,
+): Ruling {
+  // A rule's waiver is for what that rule predicts, which only the rollout can show.
+  const waivers = linted?.waivers.filter(({ id }) => checkIds.some((one) => one === id)) ?? [];
+  return applyWaivers(report, {
+    waivers,
+    untestable: [],
+    withLossAllowed: () => findingsWithLossAllowed(reportDir, report),
+  });
+}
+
+/** A base whose Sentinels have no pods of their own meets the other faults. */
+function listForBase(list: FaultList, { objects }: Source): FaultList {
+  const servers = serversOf(objects);
+  const hasData = (workload: KubeObject): boolean =>
+    servers.some((one) => one.workload === workload && one.kind === 'data');
+  // An operator's pods are in no file.
+  if (servers.length === 0 || !servers.every(({ workload }) => hasData(workload))) return list;
+  const isOfSentinel = ({ fault, byDefault }: FaultStep) =>
+    byDefault && fault === sentinelStep.fault;
+  return { ...list, steps: list.steps.filter((step) => !isOfSentinel(step)) };
 }
 
 async function install(context: ExperimentContext): Promise<Trial> {

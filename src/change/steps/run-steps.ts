@@ -10,6 +10,7 @@ import type { Block, RunningContext } from '../context.ts';
 import type { Difference } from '../result.ts';
 import type { ExperimentContext } from './experiment.ts';
 import { failoverStep } from './failover-step.ts';
+import { hardStartsStep } from './hard-starts-step.ts';
 import { installStep } from './install-step.ts';
 import { gateUnrefutedErrors, type LintedChange } from './lint-change.ts';
 import { routesStep } from './routes-step.ts';
@@ -28,7 +29,15 @@ export async function runSteps(given: StepContext): Promise<Block | null> {
   const hasRoom = mayShare && (jobs ? jobs > 1 : await hasRoomForTwo(plan, signal));
   const context = { ...given, hasRoom, steadyBlock: () => steadyBlock(given) };
   // Unless a failure has had the base run, only the upgrade shows the base's failover.
-  for (const step of [testFreshInstall, steadyBlock, testRoutes, testUpgrade, steadyBlock]) {
+  const steps = [
+    testFreshInstall,
+    steadyBlock,
+    testRoutes,
+    testUpgrade,
+    steadyBlock,
+    testHardStarts,
+  ];
+  for (const step of steps) {
     const block = await step(context);
     if (block) return block;
   }
@@ -87,6 +96,13 @@ async function testUpgrade(context: StepContext & ExperimentContext): Promise<Bl
     state.skipped(upgradeFault, 'it needs two sides that become healthy');
   else if (change.base && linted) return upgradeStep({ ...context, change, linted }, from, fresh);
   return null;
+}
+
+async function testHardStarts(context: StepContext & ExperimentContext): Promise<Block | null> {
+  const { change, state } = context;
+  const { fresh, baseFailsAt } = state;
+  if (!change.base || !fresh || !hasStarted(fresh) || baseFailsAt === 0) return null;
+  return hardStartsStep({ ...context, change }, fresh);
 }
 
 function isSameRedis({ change: { base, from }, linted }: StepContext): boolean {

@@ -141,7 +141,7 @@ async function judgeRollout(
         ),
       control: whyNoControl ?? restart,
       controlName: baseRestart,
-      stepOf: stepsOfRollout(first),
+      stepsOf: () => stepsOfRollout(first),
       rulingOn: (one) => rulingOn(one, upgrade, context),
       warningsOf(one) {
         const ofBase = warningsBeforeRollout(one);

@@ -28,7 +28,7 @@ import { appConsumersFinding } from './app-consumers.ts';
 import { doseFigures } from './dose-figures.ts';
 import { ownRestart } from './full-disk.ts';
 import { missedHandover } from './graceful-stop.ts';
-import { isRolloutRaceOpen, masterReturn } from './master-return.ts';
+import { masterReturn, wasRaceSeen } from './master-return.ts';
 import { withOpenEnd } from './outage/open-end.ts';
 import { outageFinding } from './outage/outage.ts';
 import { withPersistentErrors } from './outage/persistent-errors.ts';
@@ -204,7 +204,7 @@ function recordOf(
     ...(missedHandover(run, fault, target) && { missedHandover: true }),
     ...(fault.traits?.joint && { joint: true }),
     ...(returned && { return: returned }),
-    ...(isRolloutRaceOpen(run, fault, target, moments) && { isRaceOpen: true }),
+    ...(wasRaceSeen(run, fault, target, moments) && { isRaceOpen: true }),
     timeline: timelineOf(moments),
     ...(target === fault.targets[0] && doseFigures(run, fault)),
     predictedMs: target.role === 'master' ? predictionOf(run, fault) : null,

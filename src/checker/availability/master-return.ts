@@ -51,17 +51,17 @@ export function masterReturn(
 }
 
 /**
- * Whether a rollout's master was back as a master when the Sentinels went on to replace it. Their
- * election may have failed, but that is chance.
+ * Whether the target came back as a second master, or in a rollout as a master that the Sentinels
+ * went on to replace. Their election may have failed, but that is chance.
  */
-export function isRolloutRaceOpen(
+export function wasRaceSeen(
   run: RunIndex,
   fault: IndexedFault,
   target: FaultTarget,
   { failedUs }: Moments,
 ): boolean {
-  if (fault.name !== upgradeFault && fault.name !== restartFault) return false;
   if (secondMasters(run, fault).some(({ pod }) => pod === target.pod)) return true;
+  if (fault.name !== upgradeFault && fault.name !== restartFault) return false;
   if (target.role !== 'master' || fault.before.sentinels.size === 0 || failedUs === null)
     return false;
   const back = firstAnswer(run.events, fault, target);

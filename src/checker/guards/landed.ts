@@ -58,7 +58,8 @@ export function landedFinding(run: RunIndex, fault: IndexedFault): Finding {
   }
   const doses = ofKind(run.events, 'dose').filter(({ faultId }) => faultId === fault.id);
   const weak = doses.find(({ reached }) => !reached);
-  if (weak || (fault.dose && doses.length === 0)) {
+  const needsDose = fault.dose ?? traitsOf(fault).startsWithoutDns;
+  if (weak || (needsDose && doses.length === 0)) {
     const why = weak?.detail ?? 'it was not measured';
     return result(
       'inconclusive',

@@ -1,7 +1,8 @@
 import { UnfitTargetError } from '../../model/errors.ts';
+import type { FaultName, FaultTarget } from '../../model/fault.ts';
 import { loneSentinels } from '../companions.ts';
 import { drawTarget } from '../draw.ts';
-import type { Fault } from '../fault.ts';
+import type { Choice, Fault } from '../fault.ts';
 import { deletePods } from './delete-pods.ts';
 
 /**
@@ -23,16 +24,32 @@ export const sentinelDelete: Fault = {
   only: 'sentinel-pods',
   aims: 'itself',
   choose({ world, random, recordDraw }) {
-    const [first, ...others] = loneSentinels(world);
-    if (!first) {
-      throw new UnfitTargetError(
-        'sentinel-delete: no Sentinel that answers has a pod of its own; master-delete takes one that runs beside a server',
-      );
-    }
-    const { target, draw } = drawTarget(random, 'Sentinels', [first, ...others]);
-    if (others.length > 0) recordDraw(draw);
+    const all = requireLoneSentinels(world, 'sentinel-delete');
+    const { target, draw } = drawTarget(random, 'Sentinels', all);
+    if (all.length > 1) recordDraw(draw);
     return [target];
   },
   inject: (injection) => deletePods({ ...injection, hold: 'none' }),
   lastsMs: null,
 };
+
+/** No Sentinel is left to tell the new ones who the master is, so each must find out by itself. */
+export const allSentinelsDelete: Fault = {
+  ...sentinelDelete,
+  name: 'all-sentinels-delete',
+  summary:
+    'Deletes every Sentinel that has a pod of its own; the new ones must find the present master',
+  class: 'majority',
+  choose: ({ world }) => requireLoneSentinels(world, 'all-sentinels-delete'),
+};
+
+function requireLoneSentinels(
+  world: Choice['world'],
+  fault: FaultName,
+): [FaultTarget, ...FaultTarget[]] {
+  const [first, ...others] = loneSentinels(world);
+  if (first) return [first, ...others];
+  throw new UnfitTargetError(
+    `${fault}: no Sentinel that answers has a pod of its own; master-delete takes one that runs beside a server`,
+  );
+}

@@ -16,6 +16,7 @@ export type AroundFaultEvent =
   | WorkloadRolloutEvent
   | RolloutProgressEvent
   | FaultEvent
+  | SentinelPodsEvent
   | NotInjectedEvent
   | DoseEvent
   | RepeatEvent
@@ -51,6 +52,12 @@ export interface FaultEvent {
   readonly dose?: Dose;
   readonly traits?: DoseTraits;
   readonly detail: string;
+}
+
+/** Before the first fault, where Sentinels have pods of their own. */
+interface SentinelPodsEvent {
+  readonly kind: 'sentinel-pods';
+  readonly pods: readonly string[];
 }
 
 /** A step of the plan had no target, was refused, or waited in vain for its trigger. */

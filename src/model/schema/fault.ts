@@ -130,7 +130,9 @@ export const fault = object('One victim of one fault', {
     ),
   ),
   isRaceOpen: optional(
-    flag('In a rollout: the server was back as a master when the Sentinels set out to replace it'),
+    flag(
+      'The server came back as a second master, or in a rollout as one that the Sentinels set out to replace',
+    ),
   ),
   missed: optional(
     flag(

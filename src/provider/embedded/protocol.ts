@@ -67,6 +67,8 @@ export interface AgentCalls {
     request: { pod: PodRef; name: string; disturbance: Disturbance; healAfterMs: number };
     reply: null;
   };
+  refuseDns: { request: { name: string; healAfterMs: number }; reply: null };
+  dnsRefusalProof: { request: { name: string; pod: PodRef }; reply: DisturbanceProof };
   disturbanceProof: { request: { name: string }; reply: DisturbanceProof };
   healDisturbance: { request: { name: string }; reply: boolean };
   breakNode: { request: { node: string; how: 'stop' | 'cut' }; reply: null };

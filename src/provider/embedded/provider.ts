@@ -111,6 +111,13 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
         heal: (until) => agent.call('healDisturbance', { name }, until),
       };
     },
+    refuseDns: async ({ name, healAfterMs }, abort) => {
+      await agent.call('refuseDns', { name, healAfterMs }, abort);
+      return {
+        proof: (pod, until) => agent.call('dnsRefusalProof', { name, pod }, until),
+        heal: async (until) => void (await agent.call('healDisturbance', { name }, until)),
+      };
+    },
     breakNode: async (node, how, _options, abort) => {
       await agent.call('breakNode', { node, how }, abort);
     },

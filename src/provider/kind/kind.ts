@@ -42,6 +42,7 @@ import { removeFirewall } from './pod-firewall.ts';
 import { podNetwork } from './pod-network.ts';
 import { podOnNode } from './pod-on-node.ts';
 import { imagesByNode, startPrefetch } from './prefetch.ts';
+import { dnsRefusal } from './refuse-dns.ts';
 import { nodePulls } from './try-pull.ts';
 
 export interface KindOptions extends ProviderOptions {
@@ -291,7 +292,9 @@ export async function attach(
         refusalOf: nodePulls({ connection: api, node, runId: options.runId }),
         loadFromHost: (image, during) => tryLoadFromHost({ ...host, clusterName }, image, during),
       };
-      return Object.assign(provider, { pulls }, podNetwork({ runtime, clusterName }, api));
+      const ours = { runtime, clusterName };
+      const refuseDns = dnsRefusal(ours, inner, provider.list);
+      return Object.assign(provider, { pulls, refuseDns }, podNetwork(ours, api));
     };
     const pulls = startHostPulls({ ...host, connection, clusterName, log });
     const owner = providerOn(connection, async (kept, during) => {

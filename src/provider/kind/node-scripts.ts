@@ -41,15 +41,22 @@ kill -s ${name.slice(3)} "$pid"
 `;
 }
 
-/** First writes the healing script, then sets the timer that runs it, and then disturbs. */
 export function beginScript(
   name: string,
   target: string,
   disturbance: Disturbance,
   healAfterMs: number,
 ): string {
+  return timedScript(name, partsOf(name, target, disturbance), healAfterMs);
+}
+
+/** First writes the healing script, then sets the timer that runs it, and then disturbs. */
+export function timedScript(
+  name: string,
+  [find, heal, inject]: readonly [string, string, string],
+  healAfterMs: number,
+): string {
   const file = fileOf(name);
-  const [find, heal, inject] = partsOf(name, target, disturbance);
   return `set -e
 ${find}
 [ ! -e ${file} ] || { echo "${name} is in force already" >&2; exit 1; }
@@ -138,6 +145,15 @@ echo "process $1$others in state $state"; [ "$state" = T ]
 export function countScript(uid: string, name: string): string {
   return `${sandboxOf}pid=$(sandbox_of ${uid}) || exit 1
 nsenter --net=/proc/$pid/ns/net nft list counters table inet ${tableOf(name)}
+`;
+}
+
+/** Runs a script of Bash in a pod's network. */
+export function inSandboxScript(uid: string, script: string): string {
+  return `${sandboxOf}pid=$(sandbox_of ${uid}) || exit 1
+nsenter --net=/proc/$pid/ns/net bash -s <<'INSIDE'
+${script}
+INSIDE
 `;
 }
 

@@ -2,6 +2,7 @@ import { classOfRow } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { faultClasses } from '../../model/schema/names.ts';
 import {
+  needsEveryClaim,
   type RowFigures,
   type RowOutcome,
   ranAgainText,
@@ -126,12 +127,17 @@ export function contextLines({ environment, suite, rows }: SuiteReport): readonl
   const budget = suite.budgetMs === null ? '' : ` of a budget of ${formatMs(suite.budgetMs)}`;
   const jobs = suite.jobs === undefined ? '' : ` with ${suite.jobs} jobs`;
   const took = `${seedText(suite)}; took ${formatMs(suite.wallMs)}${budget}${jobs}`;
-  const unclaimed = [...new Set(rows.filter(isExcused).map(classOfRow))];
+  const [ofClass, ofAll] = [
+    rows.filter((row) => !needsEveryClaim(row)),
+    rows.filter(needsEveryClaim),
+  ];
+  const unclaimed = [...new Set(ofClass.filter(isExcused).map(classOfRow))];
+  const failed = ofAll.flatMap((row) => (isExcused(row) && row.outcome === 'fail' ? row.id : []));
   const classes = faultClasses.filter(
     (one) =>
       one === 'one-pod' ||
       unclaimed.includes(one) ||
-      rows.some((row) => row.claimed && classOfRow(row) === one),
+      ofClass.some((row) => row.claimed && classOfRow(row) === one),
   );
   return [
     environment === null ? took : `${environment}; ${took}`,
@@ -143,6 +149,7 @@ export function contextLines({ environment, suite, rows }: SuiteReport): readonl
           `Faults of class ${unclaimed.join(' or ')} are not claimed; to make them count, pass --claims ${classes.join()}.`,
         ]
       : []),
+    ...failed.map((id) => `${id} counts only if --claims has every class, or --only names it.`),
     ...rows.flatMap((row) =>
       !row.claimed && row.decides && row.outcome === 'fail'
         ? `${row.id} is not claimed (--claims), but no claim excuses this failure.`

@@ -1,6 +1,11 @@
 import { silentFromMs } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
-import type { RowFigures, SuiteReport, SuiteRow } from '../../model/suite.ts';
+import {
+  needsEveryClaim,
+  type RowFigures,
+  type SuiteReport,
+  type SuiteRow,
+} from '../../model/suite.ts';
 import { missingParts, partText, type SuiteHead } from '../../model/suite-part.ts';
 import { isFailure } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
@@ -64,15 +69,17 @@ export function rowOf(head: RowHead, report: Report): SuiteRow {
     ...unfinishedRow(head, outcome, text, report),
     ...(!isDefect &&
       (verdict === 'fail' || verdict === 'inconclusive') && { headline: headline(report) }),
-    ...(!head.claimed && isBeyondExcuse(report) && { decides: true }),
+    ...(!head.claimed && isBeyondExcuse(head, report) && { decides: true }),
     ...(report.notJudged && { notJudged: report.notJudged }),
     figures: faults.length === 0 ? null : figuresOf(report),
   };
 }
 
 /** The run has applied the claims already. An error outranks a failure, and must not hide it. */
-function isBeyondExcuse({ verdict, checks, leftovers = [], outsideMasters }: Report): boolean {
+function isBeyondExcuse(head: RowHead, report: Report): boolean {
+  const { verdict, checks, leftovers = [], outsideMasters } = report;
   if (outsideMasters) return true;
+  if (needsEveryClaim(head)) return leftovers.length > 0;
   const hasFailure = checks.some(isFailure);
   return verdict === 'fail' || (verdict === 'error' && (hasFailure || leftovers.length > 0));
 }

@@ -15,6 +15,7 @@ import { awaitNextStart } from './disk/full-disk.ts';
 import { awaitLandingAndPromotion } from './inject/hold-down.ts';
 import { injectFault } from './inject/inject.ts';
 import { releaseHolds } from './inject/release.ts';
+import { startWithoutDns } from './inject/without-dns.ts';
 import type { ConsumersInFault, Recovering } from './recovery/await-applications.ts';
 import { awaitBaseline } from './recovery/extend-observation.ts';
 import { stalledAtServer } from './rollout/await-rollout.ts';
@@ -91,6 +92,8 @@ export async function followFault(
       }
       await awaitLandingAndPromotion(context, fault, during, injectOverlapping);
       if (!inTwoSteps) await awaitHooks();
+      const [target] = fault.targets;
+      if (fault.fault.startsWithoutDns && target) await startWithoutDns(context, fault, target);
     });
   } finally {
     await step('heal', () => releaseHolds(context, fault));

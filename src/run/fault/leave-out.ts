@@ -1,6 +1,6 @@
 import { wantsFailure } from '../../checker/expected-failure.ts';
 import { leftOutText } from '../../checker/verdict/left-out.ts';
-import { endsWithCrash, type FaultList } from '../../model/fault-step.ts';
+import type { FaultList } from '../../model/fault-step.ts';
 import type { RunContext } from '../context.ts';
 import { askChecker, type JudgingContext } from './judge/judge.ts';
 
@@ -18,7 +18,8 @@ export async function leaveOutRemaining(
 ): Promise<boolean> {
   const { plan, recorder, progress } = context;
   // A crash that is left out has its own note.
-  const planned = list.steps.filter((step) => step.byDefault).length - Number(endsWithCrash(list));
+  const [first] = list.steps;
+  const planned = list.steps.filter((one) => one.byDefault && one.fault === first?.fault).length;
   if (done === 0 || done >= planned || plan.faults.keepGoing || wantsFailure(plan)) return false;
   if (!(await askChecker(context, 'hasFailedForGood'))) return false;
   recorder.record({ kind: 'left-out', done, planned });

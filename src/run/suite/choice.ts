@@ -3,7 +3,7 @@ import { objectName } from '../../kube/manifest-source.ts';
 import { operatorOwner } from '../../kube/owned-workloads.ts';
 import { formatMs } from '../../model/duration.ts';
 import { UsageError } from '../../model/errors.ts';
-import { defaultFault } from '../../model/fault.ts';
+import { defaultFault, faultClasses } from '../../model/fault.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type BatteryEntry, battery } from '../../model/suite.ts';
@@ -43,8 +43,10 @@ export function chooseRows(
     .filter(({ id }) => only?.includes(id) ?? true)
     .map((entry) => {
       const named = only !== null;
+      const { claims } = base.faults;
+      const claiming = entry.needsEveryClaim ? withEveryClaim(base) : base;
       const alone = withGroup(
-        planOf(withSharedNodes(base, entry, facts), entry, facts),
+        planOf(withSharedNodes(claiming, entry, facts), entry, facts),
         entry,
         facts,
       );
@@ -52,7 +54,9 @@ export function chooseRows(
       const own = isAfterFailover ? withFailoverFirst(alone) : alone;
       const plan =
         base.setup.existing && named ? { ...own, faults: { ...own.faults, named } } : own;
-      const claimed = base.faults.claims.includes(classOfRow(entry));
+      const claimed = entry.needsEveryClaim
+        ? named || faultClasses.every((one) => claims.includes(one))
+        : claims.includes(classOfRow(entry));
       const obstacle =
         whyNoGroup(entry, base, facts) ??
         (named ? null : whyLeftToOperator(entry, facts)) ??
@@ -64,6 +68,10 @@ export function chooseRows(
       return { ...entry, cost, claimed, named, plan, obstacle };
     })
     .sort((one, other) => Number(other.claimed) - Number(one.claimed));
+}
+
+export function withEveryClaim(plan: Plan): Plan {
+  return { ...plan, faults: { ...plan.faults, claims: faultClasses } };
 }
 
 /** @throws UsageError when a row that `--only` names cannot run here */

@@ -66,7 +66,7 @@ describe.each([
     expect(
       others.map(({ id }) => id),
       stdout,
-    ).toEqual(['sentinel-delete', 'long-outage', ...onlyForOthers]);
+    ).toEqual(['sentinel-delete', 'long-outage', ...onlyForOthers, 'all-sentinels-delete']);
     for (const { id, figures } of rows.filter((row) =>
       /delete|drain|rolling|late|reused/.test(row.id),
     )) {

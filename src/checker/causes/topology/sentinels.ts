@@ -136,6 +136,38 @@ export const sentinelCauses = [
     narrow: (context, _, symptoms) => (leftBehind(symptoms, context) ? waitForLiveMaster : null),
   },
   {
+    id: 'sentinel-monitors-nothing',
+    checks: ['sentinels-agree', 'no-ghosts', 'one-owner'],
+    shownBy: 'After the fault, a Sentinel answers and lists no master',
+    explanation:
+      'A Sentinel came back without its sentinel monitor line. It is ready and has no vote, so further restarts leave no quorum',
+    matches: (_, { world, violations }) =>
+      has(violations, 'knows-no-master', 'no-sentinel-knows') &&
+      [...world.sentinels.values()].some(({ sentinel }) => sentinel?.masters.length === 0),
+    fix: {
+      summary:
+        "Let each Sentinel's start script write sentinel monitor for the master that its peers or the servers name, or keep its file on a claim. What a Job or a person sets once is lost with the pod",
+      at: inSentinelScript,
+    },
+  },
+  {
+    id: 'sentinel-names-replica',
+    checks: ['sentinels-agree', 'no-ghosts', 'one-owner'],
+    shownBy: "After the fault replaced a Sentinel's pod, a Sentinel names a replica as the master",
+    explanation:
+      'A Sentinel stays with the old master, which is a replica now, so its clients cannot write',
+    matches: (_, { violations }) => has(violations, 'named-replica'),
+    doubt: ({ world, before }) =>
+      [...world.sentinels.keys()].some((uid) => !before?.sentinels.has(uid))
+        ? null
+        : "read in that Sentinel's log which master it began with, because its pod is not new",
+    fix: {
+      summary:
+        "Let a Sentinel's start script wait until DNS answers, and then monitor the server that its peers name or that reports the master role. A Sentinel that cannot resolve a new master's name keeps the old one",
+      at: inSentinelScript,
+    },
+  },
+  {
     id: 'sentinel-failover-missing',
     checks: ['sentinels-agree'],
     shownBy: 'A Sentinel flags the master s_down, and no replica was promoted during this fault',

@@ -56,6 +56,12 @@ export function callHandlers(
     );
   };
 
+  const networkOf = (of: PodRef): string => {
+    const sandbox = kubelet.sandbox(findPod(store, of));
+    if (sandbox) return sandbox.netFile;
+    throw new InfrastructureError(`pod ${of.name} has no network yet`);
+  };
+
   const restartDelays = new Map<string, AbortController>();
   return {
     apply: async ({ objects }) => {
@@ -144,11 +150,6 @@ export function callHandlers(
       return null;
     },
     disturb: async ({ pod, name, disturbance, healAfterMs }) => {
-      const networkOf = (of: PodRef): string => {
-        const sandbox = kubelet.sandbox(findPod(store, of));
-        if (sandbox) return sandbox.netFile;
-        throw new InfrastructureError(`pod ${of.name} has no network yet`);
-      };
       await disturbances.begin(name, disturbance, healAfterMs, {
         network: networkOf(pod),
         witness: disturbance.how === 'cut' ? networkOf(disturbance.witness.pod) : '',
@@ -158,6 +159,11 @@ export function callHandlers(
       });
       return null;
     },
+    refuseDns: async ({ name, healAfterMs }) => {
+      await disturbances.refuseDns(name, healAfterMs);
+      return null;
+    },
+    dnsRefusalProof: ({ name, pod }) => disturbances.proveNoDns(name, pod.name, networkOf(pod)),
     disturbanceProof: ({ name }) => disturbances.proof(name),
     healDisturbance: ({ name }) => disturbances.heal(name),
     breakNode: async ({ node: name, how }) => {

@@ -14,6 +14,12 @@ import {
   tableOf,
   witnessTimeoutMs,
 } from '../../disturbance.ts';
+import {
+  clusterDnsIp,
+  dnsRefusalParts,
+  dnsRefusalProof,
+  witnessLookups,
+} from '../../dns-refusal.ts';
 import { runCommand } from './container/command.ts';
 import { processesBeside } from './container/container-process.ts';
 import { findProgram, type Tools } from './image/tools.ts';
@@ -54,10 +60,7 @@ export class Disturbances {
     this.#log = log;
   }
 
-  /**
-   * Sets the timer first and then disturbs.
-   * @throws InfrastructureError when that fails
-   */
+  /** @throws InfrastructureError when that fails */
   async begin(
     name: string,
     disturbance: Disturbance,
@@ -71,6 +74,29 @@ export class Disturbances {
         : disturbance.how === 'slow'
           ? delayOf(this.#tools, name, disturbance, place)
           : { pause: pauseOf, cordon: cordonOf, fill: fillOf }[disturbance.how](place);
+    await this.#start(name, action, healAfterMs);
+  }
+
+  /** @throws InfrastructureError when that fails */
+  refuseDns(name: string, healAfterMs: number): Promise<void> {
+    const [read, heal, refuse] = dnsRefusalParts(name, this.#tools);
+    const run = async (script: string): Promise<void> =>
+      void (await runCommand(this.#tools.sh, ['-ec', script]));
+    const proof = async () => ({ hit: true, detail: 'new pods have no DNS' });
+    const action = { act: () => run(`${read}\n${refuse}`), undo: () => run(heal), proof };
+    return this.#start(name, action, healAfterMs);
+  }
+
+  async proveNoDns(name: string, pod: string, network: string): Promise<DisturbanceProof> {
+    const { nsenter, nft } = this.#tools;
+    const table = ['table', 'inet', tableOf(name)];
+    const listing = await runCommand(nft, ['list', 'counters', ...table]).catch(() => '');
+    const refused = await runCommand(nsenter, [`--net=${network}`, process.execPath, '-e', lookUp]);
+    return dnsRefusalProof(pod, listing, Number(refused));
+  }
+
+  /** Sets the timer first and then disturbs. */
+  async #start(name: string, action: Action, healAfterMs: number): Promise<void> {
     const timer = setTimeout(() => {
       this.heal(name).catch((error: unknown) => this.#log(`${name}: ${describeError(error)}`));
     }, healAfterMs);
@@ -215,6 +241,17 @@ const socket = require('node:net').connect({ host, port: Number(port) });
 const say = (word) => { console.log(word); process.exit(0); };
 socket.on('connect', () => say('connected')).on('error', () => say('refused'));
 setTimeout(() => say('silent'), Number(seconds) * 1000);
+`;
+
+/** Prints how many datagrams were refused in a row. */
+const lookUp = `
+const socket = require('node:dgram').createSocket('udp4');
+let refused = 0;
+const end = () => { console.log(String(refused)); process.exit(0); };
+const timer = setTimeout(end, ${witnessTimeoutMs});
+const send = () => { timer.refresh(); socket.send('x'); };
+socket.on('error', () => (++refused < ${witnessLookups} ? send() : end()));
+socket.connect(53, '${clusterDnsIp}', send);
 `;
 
 async function dialFrom(

@@ -1,8 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import {
-  isRolloutRaceOpen,
-  masterReturn,
-} from '../../../../src/checker/availability/master-return.ts';
+import { masterReturn, wasRaceSeen } from '../../../../src/checker/availability/master-return.ts';
 import { budgetOf } from '../../../../src/checker/availability/outage/budget.ts';
 import { beyondTheRun } from '../../../../src/report/text/projection-text.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
@@ -57,7 +54,7 @@ test.each([
     const fault = indexedFault({ name: 'rolling-restart', before: worldOf(0) });
     const run = { ...runIndexOf([]), events: [at(atMs, { kind: 'view', view })], faults: [fault] };
     const target = { pod: old.pod, uid: old.uid, role: 'master' };
-    expect(isRolloutRaceOpen(run, fault, target, { ...noElection, failedUs })).toBe(isOpen);
+    expect(wasRaceSeen(run, fault, target, { ...noElection, failedUs })).toBe(isOpen);
   },
 );
 

@@ -1,4 +1,5 @@
 import { InfrastructureError } from '../../../../model/errors.ts';
+import { clusterDnsIp } from '../../../dns-refusal.ts';
 
 /** The node's networks; they exist only in its own network namespace. */
 export const podCidr = '10.244.0.0/16';
@@ -7,7 +8,7 @@ export const loadBalancerCidr = '172.18.255.0/24';
 export const nodeIp = '172.18.0.2';
 /** The next hop of every pod, on the host end of each veth. */
 export const podGateway = '10.244.0.1';
-export const dnsIp = '10.96.0.10';
+export const dnsIp = clusterDnsIp;
 export const apiServiceIp = '10.96.0.1';
 
 /**
