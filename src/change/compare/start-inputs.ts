@@ -39,7 +39,7 @@ function inputsOf(objects: Objects): ReadonlyMap<string, unknown> {
     const of = objectName(workload);
     const own = servers.filter((one) => one.workload === workload);
     return [
-      ...scriptsOf(objects, own).map(([key, text]): Input => [`the script ${key} of ${of}`, text]),
+      ...scriptsOf(objects, own).map(([key, text]): Input => [`the script ${key}`, text]),
       ...containersIn(workload).flatMap((container): Input[] => {
         const { name, spec } = container;
         // A generated ConfigMap is renamed with each edit, so only the kind of a volume counts.
@@ -55,7 +55,7 @@ function inputsOf(objects: Objects): ReadonlyMap<string, unknown> {
       [`the Services that name the pods of ${of}`, namingServices(objects, workload)],
     ];
   });
-  return new Map(inputs);
+  return Map.groupBy(inputs, ([what]) => what);
 }
 
 /** The scripts that the pods of these servers mount, by their keys and without comments. */

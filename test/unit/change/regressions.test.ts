@@ -128,7 +128,8 @@ test('the facts of a recorded run have its stops, its timers and what lasted', (
 test.each([
   ['control-single', 0, []],
   ['control-single', 30, [expect.stringMatching(/^pod /)]],
-  ['control-sentinels', 30, []],
+  ['control-sentinels', 0, []],
+  ['control-sentinels', 30, [expect.stringMatching(/^pod /)]],
 ])(
   'in %s, a pod that stops %d s later than its server is over its grace period: %j',
   (name, s, over) => {

@@ -89,3 +89,15 @@ test('a default deletion is listed with the hold that its pod allowed', () => {
   const [first] = listOf(usual, sentinelTopology, [plain]).steps;
   expect([first?.hold, first?.return]).toEqual(['none', undefined]);
 });
+
+test.each([
+  ['the default faults', {}, true],
+  ['a named fault', { faults: { ...usual.faults, named: true } }, false],
+  ['an existing set-up', { setup: { ...usual.setup, existing: true } }, false],
+  ['an expected failure', { assert: { ...usual.assert, mustFail: ['no-ghosts'] } }, false],
+])('a Sentinel with a pod of its own is deleted with %s: %j', (_, change, isDeleted) => {
+  const given = { ...usual, faults: { ...usual.faults, defaultCrash: true }, ...change };
+  const deletes = (events) =>
+    listedFaults(given, sentinelTopology, events).at(-2)?.fault === 'sentinel-delete';
+  expect([deletes([{ kind: 'sentinel-pods' }]), deletes([])]).toEqual([isDeleted, false]);
+});

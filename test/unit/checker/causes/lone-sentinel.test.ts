@@ -54,3 +54,17 @@ test.each([
     headline: expect.stringContaining(headline),
   });
 });
+
+test.each([
+  ['sentinel-monitors-nothing', { ...lone, sentinel: { ...lone.sentinel, masters: [] } }],
+  ['sentinel-names-replica', sentinelView(2, 1)],
+])('%s explains a Sentinel that came back so', (id, view) => {
+  const world = worldOf(0, { sentinels: [view] });
+  const all = sentinelTopology.violations(world, sentinelTopology.expect(worldOf()));
+  const own = all.map(({ violation }) => violation);
+  const before = { ...world, sentinels: new Map() };
+  const after = (change) =>
+    explained(failed('sentinels-agree', ...own), { violations: own, world, ...change });
+  expect(after({ before })).toMatchObject({ cause: { id, confidence: 'shown' }, fix: {} });
+  expect(after({ violations: [] }).cause?.id).not.toBe(id);
+});

@@ -194,3 +194,12 @@ test('an early successor of one of two held pods leaves the fault unproven', () 
     judged({ ...held, targets }, [at(11_000, { kind: 'pod', part: 'redis', pod })]).verdict,
   ).toBe('inconclusive');
 });
+
+test.each([
+  ['pass', [true]],
+  ['inconclusive', [false]],
+  ['inconclusive', []],
+])('a start without DNS is %s if its lookups were shown to fail: %j', (verdict, proofs) => {
+  const doses = proofs.map((reached) => at(14_000, { kind: 'dose', faultId: 'f1', reached, detail: '' }));
+  expect(judged({ name: 'start-without-dns' }, doses).verdict).toBe(verdict);
+});

@@ -6,7 +6,7 @@ import type { Report } from '../../../../src/model/report.ts';
 import { batteryIds, parseSelection } from '../../../../src/model/suite.ts';
 import type { PlanValues } from '../../../../src/plan/plan-values.ts';
 import { resolvePlan } from '../../../../src/plan/resolve.ts';
-import { buildSuite } from '../../../../src/report/suite/suite.ts';
+import { buildSuite, isDeciding, rowOf } from '../../../../src/report/suite/suite.ts';
 import {
   chooseRows,
   type PlannedRow,
@@ -14,7 +14,7 @@ import {
   type SetupFacts,
 } from '../../../../src/run/suite/choice.ts';
 import { runRows } from '../../../../src/run/suite/rows.ts';
-import { faultOf, reportOf } from '../../action/report.ts';
+import { faultOf, findingOf, reportOf } from '../../action/report.ts';
 import { listOf } from '../../topology/listed-faults.ts';
 import { calmContext, installed, runnerWith } from '../jobs/scripted-jobs.ts';
 
@@ -461,4 +461,17 @@ test('a row is reported before the next one starts', async () => {
     ...['suite: held-delete (1 of 2)', 'suite: held-delete: passed; 1 of 2 done'],
     ...['suite: plain-delete (2 of 2)', 'suite: plain-delete: passed; 2 of 2 done'],
   ]);
+});
+
+test.each([
+  [['one-pod', 'all'], undefined, false],
+  [['one-pod', 'majority', 'shard', 'all'], undefined, true],
+  [['one-pod'], ['start-without-dns'], true],
+])('with the claims %j and --only %j, a failed hard start decides: %j', (claims, only, decides) => {
+  const row = rowsOf({ claims }, { canFailOver: true }, only).find(
+    ({ id }) => id === 'start-without-dns',
+  );
+  const checks = [findingOf({ id: 'counter-continuity', verdict: 'fail' })];
+  const report = reportOf({ verdict: 'fail', checks, plan: row.plan });
+  expect(isDeciding(rowOf(row, report))).toBe(decides);
 });
