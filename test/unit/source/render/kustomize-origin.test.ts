@@ -226,7 +226,8 @@ describe.skipIf(program === null)('what kustomize built', () => {
       '{"uri":"base/server.conf"},"region":{"startLine":3}',
     );
 
-    const [way] = await waiverLines([{ id, reason: null }], await loadManifests(manifests), result);
+    const head = { source: { objects: await loadManifests(manifests) } };
+    const [way] = await waiverLines([{ id, reason: null }], head, result, true);
     expect(way?.text).toContain('base/kustomization.yaml:4 (the generator of ConfigMap conf)');
     const lines = files['base/kustomization.yaml'].split('\n');
     const pasted = way?.snippet?.text.replaceAll(/^/gm, '    ') ?? '';

@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { marker } from '../../../../../src/platform/own-files.ts';
 import { watchEventLines } from '../../../../../src/run/applications/event-lines/watch-event-lines.ts';
 import { printingPods, startMs, textsOf } from './printing-pods.ts';
 
@@ -30,7 +31,7 @@ describe('who takes part', () => {
     await pass(10_000);
     expect(reads).toHaveLength(readsAtFault);
     await finish();
-    expect([readdirSync(path), said]).toEqual([[], []]);
+    expect([readdirSync(path), said]).toEqual([[marker], []]);
     expect(context.recorder.events.map(({ kind }) => kind)).toEqual(['pod', 'fault']);
   });
 
@@ -52,7 +53,7 @@ describe('who takes part', () => {
     await pass(1000);
     worker.print('done a');
     await finish();
-    expect(readdirSync(path)).toEqual([]);
+    expect(readdirSync(path)).toEqual([marker]);
     expect(said).toEqual([expect.stringContaining('StatefulSet/worker printed its first')]);
   });
 
