@@ -28,7 +28,7 @@ export function dnsRefusalParts(
   const table = `inet ${tableOf(name)}`;
   return [
     `links=$(${ip} -o link | while IFS=':@ ' read -r _ link _; do printf '"%s", ' "$link"; done)
-read -r mask < ${rateMask}`,
+mask=$(cat ${rateMask})`,
     `! ${nft} list table ${table} >/dev/null 2>&1 || ${nft} delete table ${table} || exit 1`,
     `echo $((mask & ~8)) > ${rateMask}
 ${nft} -f - <<RULES

@@ -86,7 +86,7 @@ export function rulingOnInstall(
 }
 
 /** A base whose Sentinels have no pods of their own meets the other faults. */
-function listForBase(list: FaultList, { objects }: Source): FaultList {
+export function listForBase(list: FaultList, { objects }: Source): FaultList {
   const servers = serversOf(objects);
   const hasData = (workload: KubeObject): boolean =>
     servers.some((one) => one.workload === workload && one.kind === 'data');

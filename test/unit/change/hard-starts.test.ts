@@ -5,8 +5,10 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { checkAgainstRef } from '../../../src/change/against-ref.ts';
 import { changedStartInputs } from '../../../src/change/compare/start-inputs.ts';
 import { itemsOf } from '../../../src/change/result-text.ts';
+import { listForBase } from '../../../src/change/steps/install-step.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { UnsuitableFaultError } from '../../../src/model/errors.ts';
+import { crashStep, sentinelStep } from '../../../src/model/fault-step.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
@@ -55,6 +57,17 @@ describe('the diff', () => {
     const [base, one, other] = [60, 61, 62].map((n) => objects(healthy.replace('60', String(n))));
     expect(changedStartInputs(base, one, [one, other])).toEqual([]);
   });
+});
+
+test('the base meets the deletion of a Sentinel only if its Sentinels have pods of their own', () => {
+  const steps = [sentinelStep, crashStep].map((step) => ({ ...step, byDefault: true }));
+  const faultsOf = (text) =>
+    listForBase({ steps }, { objects: parseManifests(text, 'redis.yaml') }).steps.map(
+      ({ fault }) => fault,
+    );
+  expect(faultsOf(healthy)).toEqual(['sentinel-delete', 'process-kill']);
+  const sidecars = readFileSync(join(import.meta.dirname, '../../../manifests/sentinel.yaml'));
+  expect(faultsOf(String(sidecars))).toEqual(['process-kill']);
 });
 
 describe('the check', () => {
@@ -133,7 +146,10 @@ describe('the check', () => {
   test('adds none for a resource, or if the change may reach the base too', async () => {
     const limit = ['image: redis:8.0', '$&\n          resources: {limits: {memory: 1Gi}}'];
     expect((await check({}, { edit: limit })).made).toEqual([]);
-    const shared = await check({}, { values: { images: [{ from: 'redis:8.0', to: 'redis:8.2' }] } });
+    const shared = await check(
+      {},
+      { values: { images: [{ from: 'redis:8.0', to: 'redis:8.2' }] } },
+    );
     expect(shared.made).toEqual([]);
     expect(shared.noteOf('hard starts skipped')).toContain('need a base');
   });
@@ -147,7 +163,10 @@ describe('the check', () => {
     ]);
     expect(result.waysThrough[0].snippet.text).toContain('topology-converged (');
     const annotations = "annotations: {redis-k8s-chaos/lint-ignore: 'topology-converged (rare)'}";
-    const edit = [/seq 60([\s\S]*kind: StatefulSet\nmetadata: \{name: kv)/, `seq 50$1, ${annotations}`];
+    const edit = [
+      /seq 60([\s\S]*kind: StatefulSet\nmetadata: \{name: kv)/,
+      `seq 50$1, ${annotations}`,
+    ];
     const waived = await check(outcomes, { edit });
     expect(waived).toMatchObject({ blocks: false, comparison: 'worse' });
   });

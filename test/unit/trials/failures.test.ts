@@ -43,6 +43,11 @@ test('an open race fails three checks after a deletion, and none after a kill', 
   expect(after(fault('f4', { ...open, name: 'process-kill' }))).toEqual([]);
 });
 
+test('a second master that was seen is an open race after a kill too', () => {
+  const report = reportWith([], [fault('f4', { name: 'process-kill', isRaceOpen: true })]);
+  expect(named(withOpenRaces(report, stepsOfList(faultList)))).toContain('single-master 3 null');
+});
+
 test("a rollout's race counts, and the failover before it does not", () => {
   const stepsIn = (...faults) => {
     const report = reportWith([{ id: 'promotion', faultId: 'f1' }], faults);

@@ -200,6 +200,8 @@ test.each([
   ['inconclusive', [false]],
   ['inconclusive', []],
 ])('a start without DNS is %s if its lookups were shown to fail: %j', (verdict, proofs) => {
-  const doses = proofs.map((reached) => at(14_000, { kind: 'dose', faultId: 'f1', reached, detail: '' }));
+  const doses = proofs.map((reached) =>
+    at(14_000, { kind: 'dose', faultId: 'f1', reached, detail: '' }),
+  );
   expect(judged({ name: 'start-without-dns' }, doses).verdict).toBe(verdict);
 });

@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
+import { wasRaceSeen } from '../../../../src/checker/availability/master-return.ts';
 import { replicasLeftBehind } from '../../../../src/checker/causes/replicas-left-behind.ts';
 import { inOrder } from '../../../../src/checker/run-index.ts';
 import { secondMaster } from '../../../../src/checker/warnings/second-master.ts';
 import { topologyOf } from '../../../../src/topology/catalogue.ts';
 import { sentinelView, worldOf } from '../../topology/replication-world.ts';
 import { eventsOf } from '../causes/role-script.ts';
-import { at, indexedFault, runIndexOf } from '../small-index.ts';
+import { at, indexedFault, noMoments, runIndexOf } from '../small-index.ts';
 
 /** redis-1 is promoted at 15 s, and redis-2 follows it only at `untilS`. */
 function warnings({ untilS = 195, stale = ['reconf_sent', 's_down'], findings = [] }) {
@@ -59,4 +60,6 @@ test.each([
   };
   expect(secondMaster.detect(run, [])).toHaveLength(count);
   expect(secondMaster.detect(run, [{ verdict: 'fail' }])).toEqual([]);
+  // The required check counts it as an open race.
+  expect(wasRaceSeen(run, faults[0], { pod: 'redis-0' }, noMoments)).toBe(count > 0);
 });

@@ -88,6 +88,8 @@ describe('the choice of rows', () => {
       'late-master',
       'reused-address',
       ...groups,
+      'start-without-dns',
+      'all-sentinels-delete',
       'all-reboot',
     ]);
   });
@@ -105,6 +107,7 @@ describe('the choice of rows', () => {
     expect(obstacles(rowsOf({ zones: 3 }, { objects: [] }))).toEqual({
       ...Object.fromEntries(groups.map((id) => [id, expect.stringContaining('needs Sentinels')])),
       'sentinel-delete': expect.stringContaining('a pod of its own'),
+      'all-sentinels-delete': expect.stringContaining('a pod of its own'),
       'long-outage': expect.stringContaining('include your app'),
     });
     expect(obstacles(rowsOf({}, { objects: [] }, ['long-outage']))).toEqual({});
@@ -148,6 +151,7 @@ describe('the choice of rows', () => {
         'all-delete',
         'late-master',
         ...groups,
+        'all-sentinels-delete',
       ],
     ]);
     expect(obstacles(rows).partition).toContain('kubeconfig provider does not have');
@@ -184,6 +188,7 @@ describe('the choice of rows', () => {
       failover: expect.stringContaining('no replica can take over'),
       'late-master': expect.stringContaining('no replica can take over'),
       'reused-address': expect.stringContaining('no replica can take over'),
+      'start-without-dns': expect.stringContaining('no replica can take over'),
     });
     expect(of(null)).toEqual({});
     expect(obstacles(rowsOf({}, { canFailOver: null }, ['process-pause']))).toEqual({});
