@@ -210,7 +210,10 @@ data:
     # Usage: sentinel.sh PROGRAM
     . /conf/common.sh
     # start-without-dns: a Sentinel that cannot resolve a new master's name keeps the old one for ever.
-    while getent hosts kubernetes.default.svc >/dev/null 2>&1; [ $? = 2 ]; do pause; done
+    while getent hosts "kubernetes.default.svc.${self#*.svc.}" >/dev/null 2>&1; [ $? = 2 ]; do
+      say 'waiting for DNS'
+      pause
+    done
     # pair-delete: a Sentinel starts even while the master is down, because the others may need its vote.
     while :; do
       view=$(newest); epoch=${view% *}; master=${view#* }

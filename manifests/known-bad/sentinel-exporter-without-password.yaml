@@ -69,7 +69,12 @@ data:
     say() { echo "$(date +%T) $*"; }
     pause() { sleep 0.5 & wait $!; }
     # Without DNS no peer answers, as on the first start, and a Sentinel cannot follow a new master's name.
-    await_dns() { while getent hosts kubernetes.default.svc >/dev/null 2>&1; [ $? = 2 ]; do pause; done; }
+    await_dns() {
+      while getent hosts "kubernetes.default.svc.${self#*.svc.}" >/dev/null 2>&1; [ $? = 2 ]; do
+        say 'waiting for DNS'
+        pause
+      done
+    }
 
     cli() { timeout 2 redis-cli --raw "$@" 2>/dev/null; }
     role_of() { cli -h "$1" role | head -n 1; }

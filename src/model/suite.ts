@@ -32,6 +32,8 @@ export interface BatteryEntry {
   readonly afterFailover?: true;
   /** Few set-ups are built for it, so it decides only if every class is claimed, or `--only` names it. */
   readonly needsEveryClaim?: true;
+  /** The required check adds it if a change alters how pods start. */
+  readonly isHardStart?: true;
   /** Needs two servers on one node, so the row has fewer nodes than a plan that keeps them apart. */
   readonly sharesNodes?: true;
   /** A description, for a row that is not named after its fault. */
@@ -103,15 +105,22 @@ export const battery: readonly BatteryEntry[] = [
       thenMaster('returned'),
     ],
   },
-  { ...row('start-without-dns', 2), needsEveryClaim: true, needsFailover: true, risksData: true },
+  {
+    ...row('start-without-dns', 2),
+    isHardStart: true,
+    needsEveryClaim: true,
+    needsFailover: true,
+    risksData: true,
+  },
   {
     ...row('all-sentinels-delete', 1),
+    isHardStart: true,
     needsEveryClaim: true,
     afterFailover: true,
     risksData: true,
   },
   // On kind, its worker may need a new cluster.
-  { ...row('all-reboot', 3), risksData: true, afterFailover: true },
+  { ...row('all-reboot', 3), isHardStart: true, risksData: true, afterFailover: true },
 ];
 
 export function needsEveryClaim({ id }: Pick<BatteryEntry, 'id'>): boolean {

@@ -27,13 +27,15 @@ export function changedStartInputs(
 }
 
 function differing(one: Objects, other: Objects): readonly string[] {
-  const [old, now] = [inputsOf(one), inputsOf(other)];
+  const known = new Set(one.map(objectName));
+  // An added workload, such as a second Redis, has no start to compare with.
+  const [old, now] = [inputsOf(one, known), inputsOf(other, known)];
   const all = new Set([...now.keys(), ...old.keys()]);
   return [...all].filter((what) => !isDeepStrictEqual(old.get(what), now.get(what)));
 }
 
-function inputsOf(objects: Objects): ReadonlyMap<string, unknown> {
-  const servers = serversOf(objects);
+function inputsOf(objects: Objects, known: ReadonlySet<string>): ReadonlyMap<string, unknown> {
+  const servers = serversOf(objects).filter(({ workload }) => known.has(objectName(workload)));
   const workloads = [...new Set(servers.map(({ workload }) => workload))];
   const inputs = workloads.flatMap((workload): Input[] => {
     const of = objectName(workload);

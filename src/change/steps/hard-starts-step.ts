@@ -3,9 +3,9 @@
  * need not claim to survive that, so only what the base survives can block.
  */
 import { UsageError } from '../../model/errors.ts';
-import type { FaultName } from '../../model/fault.ts';
 import { faultId, firstAttemptOf } from '../../model/fault-step.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
+import { battery } from '../../model/suite.ts';
 import { checkPlan } from '../../run/check-plan.ts';
 import { chooseRows, type PlannedRow, withEveryClaim } from '../../run/suite/choice.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
@@ -29,11 +29,7 @@ import { rulingOnInstall } from './install-step.ts';
 type Context = ExperimentContext & RunningContext;
 
 /** Each gets a deployment of its own, because one that both sides fail would hide the next. */
-export const hardStarts: readonly FaultName[] = [
-  'start-without-dns',
-  'all-sentinels-delete',
-  'all-reboot',
-];
+const hardStarts = battery.flatMap(({ id, isHardStart }) => (isHardStart ? id : []));
 
 export async function hardStartsStep(context: Context, fresh: Trial): Promise<Block | null> {
   const { change, plan, state, runs, hasRoom } = context;

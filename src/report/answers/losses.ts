@@ -8,7 +8,10 @@ import { lostTally, type Tally } from './tally.ts';
 /** The check if it found data missing, whatever its verdict made of that. */
 export function findingOfLoss(checks: Report['checks'], id: CheckId): Finding | undefined {
   return checks.find(
-    (check) => check.id === id && (check.verdict === 'fail' || check.dataLoss !== undefined),
+    (check: Finding) =>
+      check.id === id &&
+      !check.isRace &&
+      (check.verdict === 'fail' || check.dataLoss !== undefined),
   );
 }
 

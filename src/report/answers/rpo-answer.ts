@@ -2,6 +2,7 @@ import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { mayReturnToSnapshot, stepOfFault } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { lostWrites } from '../compare/figures.ts';
 import { allowedJobLoss, findingOfLoss } from './losses.ts';
 import { amount, duplicateTally, lostTally, tallyText } from './tally.ts';
@@ -133,7 +134,11 @@ function incrementsLost(report: Report): Rpo {
       : o.generators?.unreported
         ? `no loss showed among ${amount(o.ok)} acknowledged writes, but a lost generator left ${amount(o.generators.unreported)} requests unreported`
         : `the counter's total covers all ${amount(o.ok)} acknowledged writes, but without a ledger other increments can hide a loss`;
-    const passed = lost.exact && continuity?.verdict === 'pass' ? `; ${continuity.id} passed` : '';
+    const passed = checks.some(({ isRace }: Finding) => isRace)
+      ? '; that is chance, because the race is open'
+      : lost.exact && continuity?.verdict === 'pass'
+        ? `; ${continuity.id} passed`
+        : '';
     return {
       answer: lost.exact ? 'None' : 'None proven',
       tone: o.duplicate === 0 ? 'good' : 'bad',

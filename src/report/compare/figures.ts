@@ -1,6 +1,7 @@
 import type { FaultRecord } from '../../model/fault.ts';
 import { silentFromMs } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
 import { type AppFigureId, appFigureName, appOutages, isAppFigure } from '../answers/app-outage.ts';
 import { unmarkedPart } from '../answers/marked.ts';
 import { rtoOf } from '../answers/rto.ts';
@@ -137,7 +138,7 @@ export function outageDecided(checks: Report['checks']): boolean {
 export function lostWrites({ operations, checks }: Report): boolean | null {
   if (operations.lost > 0) return true;
   if (operations.jobs) return operations.lostExact ? false : null;
-  const found = checks.filter(({ id }) => id === 'counter-continuity');
+  const found = checks.filter(({ id, isRace }: Finding) => id === 'counter-continuity' && !isRace);
   if (found.some(({ verdict, dataLoss }) => verdict === 'fail' || dataLoss === 'allowed'))
     return true;
   return found.some(({ verdict }) => verdict === 'pass') ? false : null;

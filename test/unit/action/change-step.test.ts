@@ -107,9 +107,9 @@ test.each<[string, Files, Files, RegExp]>([
     { 'deploy/redis.yaml': ignoring(redis.replaceAll('store', 'cache'), 'claims-left-behind') },
     /^::warning .*upgrade skipped::.*has no StatefulSet store/m,
   ],
-])('only the failover runs when %s', async (_, before, changes, why) => {
+])('no upgrade runs when %s', async (_, before, changes, why) => {
   const { faults, outputs, log } = await pullRequest(before, changes);
-  expect(faults).toEqual(['master-delete']);
+  expect(faults.filter((fault) => fault !== 'all-reboot')).toEqual(['master-delete']);
   expect(outputs).toMatchObject({ changed: 'true', 'upgrade-verdict': 'skipped' });
   expect(log).toMatch(/^::(notice|warning) .*upgrade skipped/m);
   expect(log).toMatch(why);
@@ -283,7 +283,7 @@ test('an upgrade that changes the password runs without the client libraries', a
   const other = await pullRequest(before, {
     'deploy/redis.yaml': server.replace('--requirepass', '--hz, "20", $&'),
   });
-  expect(other.runs.map(({ load }) => load.clients?.length)).toEqual([1, 1]);
+  expect(other.runs.map(({ load }) => load.clients?.length)).toEqual([1, 1, 1]);
 });
 
 describe('provider.confine', () => {

@@ -148,7 +148,7 @@ describe('the check', () => {
     ['an expression', 'steps.chaos.outputs', 'stepz.chaos.outputs', /undefined variable "stepz"/],
     ['a tag for a pin', '@de0fac2e4500dabe0009e67214ff5f5447ce83dd #', '@v6 #', /not pinned/],
     ['a permission', 'contents: read', 'contents: write', /more than needed/],
-    ['no deadline', '    timeout-minutes: 120\n', '', /no timeout-minutes/],
+    ['no deadline', '    timeout-minutes: 240\n', '', /no timeout-minutes/],
     ['an input', 'manifests: deploy', 'manifest: deploy', /no such input: manifest/],
     ['an output', 'outputs.report-dir', 'outputs.report', /no such output: report/],
   ];

@@ -22,7 +22,7 @@ beforeEach(() => {
       recursive: true,
     });
   process.chdir(join(root, 'work'));
-  edit('--dir', "--hz, '20', --dir");
+  edit('          readinessProbe:', '          workingDir: /hz\n$&');
   return () => {
     process.chdir(cwd);
     rmSync(root, { recursive: true });
@@ -315,7 +315,7 @@ describe('a fresh install that fails', () => {
     ['passes', outcome(), false],
     ['fails as the base does', outcome(old), true],
   ])('or not decides a new error of lint: it %s', async (_, head, blocks) => {
-    edit("--hz, '20'", '--bind, 127.0.0.1');
+    edit('--dir', '--bind, 127.0.0.1, --dir');
     const result = await check({ 'fresh-install': [head], control: [head] });
     expect(result.lint.findings).toContainEqual(
       expect.objectContaining({ severity: 'error', blocks }),
@@ -415,7 +415,7 @@ describe('the page', () => {
   test('of a change that its upgrade blocks is red, and the green run says so', async () => {
     await check({ upgrade: [outcome({ ...unapplied, observed: '<b>hz</b>' })] });
     expect(read('report/index.html')).toMatch(
-      /<title>FAIL.*Why.*&lt;b&gt;hz.*"upgrade\/brief.md".*What changed.*<code>20<.*class="answers".*"upgrade\/report.html"/s,
+      /<title>FAIL.*Why.*&lt;b&gt;hz.*"upgrade\/brief.md".*What changed.*<code>\/hz<.*class="answers".*"upgrade\/report.html"/s,
     );
     expect(read('report/report.html')).toMatch(/FAIL.*href="index.html"/);
     expect(read('report/upgrade/report.html')).toContain('href="../index.html"');

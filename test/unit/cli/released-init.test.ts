@@ -76,6 +76,8 @@ describe.each(
       .map(({ id, claimed, plan: { faults } }) => ({ id, claimed, faults }));
     const added = [
       'reused-address',
+      'start-without-dns',
+      'all-sentinels-delete',
       ...(release === '9fa01e2d' ? [] : ['late-master', 'all-reboot']),
     ];
     const planned = JSON.parse(read('faults.json')).rows;

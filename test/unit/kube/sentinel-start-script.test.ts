@@ -45,6 +45,7 @@ async function start(peers: Readonly<Record<string, string>>, dataFolder: string
     'etc/hosts': '10.0.0.1 redis-0.nodes redis-0\n',
     'redis-cli': redisCli,
     sleep: '#!/bin/sh\nprintf . >> "$DIR/pauses"\n',
+    getent: `#!/bin/sh\n[ "$(wc -c < "$DIR/pauses")" -ge ${peers.DNS_AFTER ?? 0} ] || exit 2\n`,
     pauses: '',
   };
   for (const [name, text] of Object.entries(files)) {
@@ -67,6 +68,11 @@ const startOldMaster = async (peers: Readonly<Record<string, string>>) =>
 
 describe('sentinel-claims: pod 0 without data, which no Sentinel answers', () => {
   const refused = 'Connection refused';
+
+  test('waits for DNS before it takes silent peers for a first start', async () => {
+    const peers = { SENTINEL_ERROR: refused, SERVER_ERROR: refused, DNS_AFTER: '50' };
+    expect((await start(peers, 'data')).pauses).toBeGreaterThanOrEqual(50);
+  });
 
   test.each([
     refused,

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { startRefusal } from '../../../src/checker/diagnostics/server-log.ts';
 import { validateManifests } from '../../../src/kube/validate.ts';
@@ -104,6 +105,28 @@ test('lint still reads the flags of a server that asks the Sentinels', () => {
   expect(String(server?.container.spec.command)).toMatch(
     /cd \/data \|\| exit\n.*20 "\$@" # fast$/s,
   );
+});
+
+test.each([
+  ['follows the Sentinels once DNS answers', 20, true, /^after 20 s: .*--replicaof cache-1 6379/],
+  ['starts at once if DNS answers and no Sentinel does', 0, false, /^after 0 s: (?!.*cache-1)/],
+  ['gives up on a name that never resolves', 999, false, /^after 120 s: (?!.*cache-1)/],
+])('a server that asks the Sentinels %s', (_, dnsAfter, hasSentinels, expected) => {
+  const setup = ownSetup('command', { ...watched, ...runs('exec redis-server --hz 20') });
+  const [server] = serversOf(after(setup, 'start-ignores-sentinels'));
+  const script = String(server?.container.spec.command[2])
+    .replaceAll('$$', '$')
+    .replace('exec redis-server', 'echo "after $now s:"')
+    .replaceAll('redis-cli', 'cli');
+  const standIns = `now=0
+date() { echo $now; }
+sleep() { now=$((now + 1)); }
+timeout() { shift; "$@"; }
+getent() { [ $now -ge ${dnsAfter} ] || return 2; }
+cli() { ${hasSentinels} && getent && printf '%s\\n' name main ip cache-1 config-epoch 1 num-slaves 2 quorum 2 PONG; }
+`;
+  const { stdout, stderr } = spawnSync('sh', ['-c', standIns + script], { timeout: 60_000 });
+  expect(String(stdout).trim(), String(stderr)).toMatch(expected);
 });
 
 test.each([

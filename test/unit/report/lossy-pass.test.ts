@@ -37,6 +37,14 @@ test('a pass that lost writes says so in every headline, as a warning', () => {
   ]);
 });
 
+test('an open race that lost no write claims no loss', () => {
+  const report = passed(0, { id: 'counter-continuity', verdict: 'fail', isRace: true });
+  expect(writesLost(report)).toMatchObject({
+    answer: 'None',
+    more: expect.stringContaining('the race is open'),
+  });
+});
+
 test('a pass with a warning says so in every headline, and one with a note does not', () => {
   const report = { ...passed(0), warnings: [{ id: 'stale-reads', message: 'old', evidence: [] }] };
   const merged = mergeReports([report]);

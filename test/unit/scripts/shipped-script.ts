@@ -34,6 +34,7 @@ echo "$host $*" >> "$DIR/sent"
 const clock = `date() { echo >> "$DIR/clock"; wc -l < "$DIR/clock"; }
 sleep() { [ ! -e "$DIR/stop" ]; }
 timeout() { shift; "$@"; }
+getent() { :; }
 `;
 const changesState = /failover|pause|replicaof|config set|setuser/;
 const busybox = findProgram('busybox');

@@ -146,7 +146,7 @@ export const sentinelCauses = [
       [...world.sentinels.values()].some(({ sentinel }) => sentinel?.masters.length === 0),
     fix: {
       summary:
-        "Let each Sentinel's start script write sentinel monitor for the master that its peers or the servers name, or keep its file on a claim. What a Job or a person sets once is lost with the pod",
+        "Let each Sentinel's start script write sentinel monitor for the master that its peers or the servers name, or keep its file on a claim, because what a Job or a person sets once is lost with the pod",
       at: inSentinelScript,
     },
   },
@@ -163,7 +163,7 @@ export const sentinelCauses = [
         : "read in that Sentinel's log which master it began with, because its pod is not new",
     fix: {
       summary:
-        "Let a Sentinel's start script wait until DNS answers, and then monitor the server that its peers name or that reports the master role. A Sentinel that cannot resolve a new master's name keeps the old one",
+        "Let a Sentinel's start script wait until DNS answers, and then monitor the server that its peers name or that reports the master role, because a Sentinel that cannot resolve a new master's name keeps the old one",
       at: inSentinelScript,
     },
   },
