@@ -1,6 +1,7 @@
 import { traitsOf } from '../fault/catalogue.ts';
 import { domainOf } from '../model/kube/placement.ts';
 import type { PodState } from '../model/kube/pod.ts';
+import { liveServerPods } from '../topology/state.ts';
 import type { IndexedFault } from './run-index.ts';
 
 /** Whether the fault powered off the pod's node. Its targets are only the data servers there. */
@@ -8,14 +9,15 @@ export function lostPower(
   { name, targets, before }: Pick<IndexedFault, 'name' | 'targets' | 'before'>,
   { nodeName }: Pick<PodState, 'nodeName'>,
 ): boolean {
-  const { ends, takesZone } = traitsOf(name);
+  const { ends, takesZone, takesSentinelNodes } = traitsOf(name);
   if (ends !== 'power') return false;
   const placeOf = (node: string | null) =>
     domainOf(before.placement, takesZone ? 'zone' : 'node', node);
   const place = placeOf(nodeName);
+  const hit = takesSentinelNodes ? liveServerPods(before) : targets;
   return (
     place !== null &&
-    targets.some(({ uid }) => placeOf(before.pods.get(uid)?.pod.nodeName ?? null) === place)
+    hit.some(({ uid }) => placeOf(before.pods.get(uid)?.pod.nodeName ?? null) === place)
   );
 }
 

@@ -246,6 +246,8 @@ export interface FaultTraits extends DoseTraits {
   readonly irreversible?: true;
   /** The fault takes down every node of a zone, so there must be several zones. */
   readonly takesZone?: true;
+  /** It also takes down the nodes that have only Sentinels. */
+  readonly takesSentinelNodes?: true;
   /** A control run: nothing is injected. */
   readonly harmless?: true;
   /**

@@ -22,6 +22,8 @@ export const faultLimits: LimitsById<FaultName> = {
     'Every pod that is created during these 20 s lacks DNS, such as that of a CronJob.',
     "Alpine's resolver ignores a refusal, so its lookups fail after 5 s instead of at once. The embedded provider always uses the resolver of its host.",
     'The 20 s begin with the first init container, so a script that runs later finds DNS healed.',
+    'A script that tries for longer than 20 s passes, whatever it would do afterwards.',
+    'A Sentinel in a pod of its own is not restarted, so its script is not tested without DNS.',
   ],
   'reused-address': [
     'The fault is refused for an ordered StatefulSet, which starts no pod after one that is kept down. Such a cluster can still copy the wrong shard after a reboot.',

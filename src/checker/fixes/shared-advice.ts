@@ -83,6 +83,13 @@ export const patientProbes: Advice = {
   inVictim: true,
 };
 
+export const waitForDns: Advice = {
+  summary:
+    'Let the start script wait until DNS answers before it takes silent peers for a first start; look up kubernetes.default.svc, because /etc/hosts has the name of the pod itself',
+  at: inScript,
+  inVictim: true,
+};
+
 export const askAtStart: Advice = {
   summary:
     "Let the server's own container ask the Sentinels at each start, and wait for the failover while they name this pod; an init container does not run again after a crash",

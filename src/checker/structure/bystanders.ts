@@ -234,6 +234,8 @@ function recoveredVictimIncidents(
   const pods = new Map<string, PodState>();
   const found = new Map<string, Incident>();
   const add = (uid: string, incident: Incident) => {
+    const [deleted] = victims.map((one) => pods.get(one.uid));
+    if (isKilledForItsWait(fault, incident, deleted)) return;
     if ((found.get(uid)?.kind ?? 'beside') === 'beside') found.set(uid, incident);
   };
   for (const event of run.events) {
@@ -260,5 +262,21 @@ function recoveredVictimIncidents(
   return [...found.values()];
 }
 
+/**
+ * A liveness probe may give up on a script that waits for DNS. A shell ignores the SIGTERM, so the
+ * SIGKILL comes a grace period later, and may hit a server that has started meanwhile.
+ */
+function isKilledForItsWait(
+  fault: IndexedFault,
+  { kind, atUs }: Incident,
+  deleted?: PodState,
+): boolean {
+  if (kind !== 'killed' || !traitsOf(fault).startsWithoutDns || fault.releasedUs === null)
+    return false;
+  return atUs <= fault.releasedUs + (deleted?.graceSeconds ?? 30) * 1e6 + startAfterWaitUs;
+}
+
+/** For the script to go on, and for the kubelet to report the kill, µs. */
+const startAfterWaitUs = 10_000_000;
 const returned = 'which had come back';
 const notTargeted = 'which the fault did not target';

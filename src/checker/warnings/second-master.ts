@@ -1,6 +1,7 @@
+import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { secondMasters } from '../availability/second-masters.ts';
-import { askAtStart } from '../fixes/shared-advice.ts';
+import { askAtStart, waitForDns } from '../fixes/shared-advice.ts';
 import { ofKind } from '../run-index.ts';
 import type { WarningEntry } from './warning.ts';
 
@@ -19,6 +20,7 @@ export const secondMaster: WarningEntry = {
         fault,
         message: `${pod} restarted as a second master for ${formatMs(bothUs / 1000)}. Any write that such a server accepts is lost, as when it returns during an election`,
         evidence: [`after fault ${fault.id}, ${other} was the master too`],
+        ...(traitsOf(fault).startsWithoutDns && { advice: waitForDns }),
       })),
     );
   },

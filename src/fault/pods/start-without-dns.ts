@@ -12,6 +12,7 @@ const { overlaps: _, ...deletion } = masterDelete;
 export const startWithoutDns: Fault = {
   ...deletion,
   name: 'start-without-dns',
+  victimWas: 'deleted and started without DNS',
   summary:
     'Deletes the first pod while it is the master, and lets every lookup of its replacement fail for 20 s',
   startsWithoutDns: true,

@@ -190,6 +190,13 @@ describe('a server that had come back', () => {
     expect(converged(counted(36_000, 1)).verdict).toBe('pass');
     expect(converged(anew(20_000)).verdict).toBe('pass');
   });
+  test('may be killed for its wait for DNS, until a grace period after the healing', () => {
+    const verdictOf = (ms, exitCode) =>
+      converged({ ...counted(ms, exitCode), name: 'start-without-dns' }).verdict;
+    expect(verdictOf(60_000, 137)).toBe('pass');
+    expect(verdictOf(60_000, 139)).toBe('fail');
+    expect(verdictOf(74_000, 137)).toBe('fail');
+  });
   test('killed from outside on a stalled host: inconclusive', () => {
     const kill = counted(60_000, 137);
     const still: ScriptOptions = {
