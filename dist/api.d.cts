@@ -12,7 +12,7 @@ export type ChangeOptions = {
   /** As `lint --base`: runs nothing. */
   readonly lintOnly?: boolean | undefined;
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "all-sentinels-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "start-without-dns" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
@@ -158,7 +158,7 @@ export type ChangeResult = {
     readonly isDefaultSource?: true | undefined;
   };
   readonly runs: ReadonlyArray<{
-    readonly stage: "fresh-install" | "upgrade";
+    readonly stage: "fresh-install" | "hard-start" | "upgrade";
     readonly reportDir: string;
     /** Without what is waived or the base's fault. The stored report keeps the run's own verdict. */
     readonly report: Report;
@@ -1010,7 +1010,7 @@ export type EditsOptions = {
   /** The names of the objections that a person accepts. */
   readonly accept?: ReadonlyArray<string> | undefined;
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "all-sentinels-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "start-without-dns" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
@@ -1041,7 +1041,7 @@ export type EditsOptions = {
   readonly base: string;
 };
 
-export type FaultName = "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage";
+export type FaultName = "all-delete" | "all-delete-with-claims" | "all-reboot" | "all-sentinels-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "start-without-dns" | "two-masters" | "upgrade" | "zone-outage";
 
 export type FixOptions = {
   /** Edits the files, if the patch is verified and needs no migration. */
@@ -1051,7 +1051,7 @@ export type FixOptions = {
   /** Patches only these: `cure`, and the ids of lint rules, causes and warnings. */
   readonly only?: ReadonlyArray<string> | undefined;
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "all-sentinels-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "start-without-dns" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
@@ -2471,7 +2471,7 @@ export type Report = {
 
 export type RunOptions = {
   readonly provider?: "auto" | "embedded" | "kind" | "kubeconfig" | undefined;
-  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "two-masters" | "upgrade" | "zone-outage" | undefined;
+  readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "all-sentinels-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "start-without-dns" | "two-masters" | "upgrade" | "zone-outage" | undefined;
   readonly failovers?: number | undefined;
   /** Requests per second. */
   readonly rate?: number | undefined;
