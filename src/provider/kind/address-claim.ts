@@ -23,7 +23,7 @@ export async function claimAddress(
   if ((await mkdir(folder, { recursive: true })) !== undefined) {
     await chmod(folder, 0o1777); // as /tmp: every user of this host claims here
   }
-  for (const address of highAddresses(network.subnet, clusterName)) {
+  for (const address of highAddresses(network.subnet)) {
     if (network.taken.has(address)) continue;
     try {
       await writeFile(join(folder, address), clusterName, { flag: 'wx' });

@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { InfrastructureError } from '../../model/errors.ts';
 import { runOrThrow } from '../../platform/process.ts';
 import type { ContainerRuntime } from './container-runtime.ts';
@@ -70,20 +71,19 @@ export function parseNetwork(name: string, text: string): ContainerNetwork {
 
 /**
  * The addresses in the upper quarter of the subnet, which Docker uses last because it counts from
- * the bottom. Each comes once, beginning at a place that `seed` decides, so that concurrent runs
- * rarely collide.
+ * the bottom. Each comes once, beginning at a random place: the host's ARP cache would send an
+ * earlier cluster's address to whichever node has that MAC address now, and a fault may stop it.
  */
-export function* highAddresses(subnet: string, seed: string): Generator<string> {
+export function* highAddresses(subnet: string): Generator<string> {
   const [base = '', length = '24'] = subnet.split('/');
   const size = 2 ** (32 - Number(length));
   const first = base.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
   const network = first - (first % size);
   const low = Math.max(2, Math.floor(size * 0.75));
   const count = size - 1 - low; // the last one is the broadcast address
-  let hash = 0x811c9dc5; // FNV-1a
-  for (const char of seed) hash = Math.imul(hash ^ char.charCodeAt(0), 0x01000193) >>> 0;
+  const start = randomInt(size);
   for (let step = 0; step < count; step++) {
-    const address = network + low + ((hash + step) % count);
+    const address = network + low + ((start + step) % count);
     yield [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
   }
 }

@@ -57,16 +57,19 @@ test('a network without IPv4 is refused by name', () => {
 });
 
 test('high addresses are the upper quarter, each once, without the broadcast address', () => {
-  const all = [...highAddresses('10.0.0.0/24', 'seed')];
+  const all = [...highAddresses('10.0.0.0/24')];
   const expected = Array.from({ length: 63 }, (_, index) => `10.0.0.${192 + index}`);
   expect([...all].sort()).toEqual(expected.sort());
-  expect([...highAddresses('10.0.0.77/24', 'other')][0]).toMatch(/^10\.0\.0\./);
+  expect([...highAddresses('10.0.0.77/24')][0]).toMatch(/^10\.0\.0\./);
 });
 
-test('two clusters start at different places', () => {
-  const [one] = highAddresses('172.18.0.0/16', 'rkc-one');
-  const [two] = highAddresses('172.18.0.0/16', 'rkc-two');
-  expect(one).not.toBe(two);
+test('a cluster that is made again under its name does not always get its old address', async () => {
+  const addresses = new Set();
+  for (let made = 0; made < 5; made++) {
+    addresses.add(await claimAddress(parseNetwork('kind', docker), 'rkc-1', folder));
+    await giveUpAddresses('rkc-1', folder);
+  }
+  expect(addresses.size).toBeGreaterThan(1);
 });
 
 test('an address is claimed once, until its cluster gives it up', async () => {
