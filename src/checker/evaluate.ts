@@ -59,6 +59,7 @@ import { lastActionLines } from './seen/last-actions.ts';
 import { lossLines } from './seen/lines.ts';
 import { lossEvidence } from './seen/loss.ts';
 import { unjudgedExporters } from './structure/metrics.ts';
+import { unjudgedFlags } from './structure/unknown-flags.ts';
 import { faultVerdicts, withFaultIds } from './verdict/fault-verdicts.ts';
 import { leftOutFailovers } from './verdict/left-out.ts';
 import { declaredExemptions, notJudgedOf } from './verdict/not-judged.ts';
@@ -212,6 +213,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
       ...input.routes.exemptions,
       ...(lines?.exemptions ?? []),
       ...unjudgedExporters(run),
+      ...unjudgedFlags(run),
       ...declaredExemptions(observed),
     ].filter(({ check }) => !run.notApplicable.includes(check)),
     findings,

@@ -15,7 +15,7 @@ const maxSyncLines = 4;
 
 /** What Redis logs as a warning at every start, before 7.2 or on any untuned host. */
 const startUpText =
-  /^(?:oO0Oo|(?:Redis|Valkey) version=|Configuration loaded|Server initialized|Sentinel ID is|\+monitor |Warning: no config file|WARNING:? (?:Memory overcommit|overcommit_memory|The TCP backlog|you have Transparent|Your system is configured|supervised|\w+ does not require authentication))/;
+  /^(?:oO0Oo|(?:Redis|Valkey) version=|Configuration loaded|Server initialized|Sentinel ID is|\+monitor |Warning: no config file|<lua> Unable to determine|WARNING:? (?:Memory overcommit|overcommit_memory|The TCP backlog|you have Transparent|Your system is configured|supervised|\w+ does not require authentication))/;
 const errorText =
   /error|exception|fatal|panic|\balert\b|\bemerg\b|fail|unable|can't|cannot|could not|couldn't|denied|refused|invalid|no such|not found|timeout|timed out/i;
 /** These blocks begin with the reason, which a long report or a script's output may follow. */
@@ -61,13 +61,31 @@ const syncFailureText =
 /** An election or a failure report is no part of a sync. */
 const electionText = /failover|election|FAIL (?:message|state)|as failing/i;
 
-/** The lines in which a master or a replica says why a sync failed, the oldest first. */
+const attemptStart = /^(?:Re)?connecting to (?:MASTER|PRIMARY)/i;
+const attemptSuccess = /Finished with success|Successful partial resynchronization/;
+
+function isSyncFailure(line: string): boolean {
+  return (
+    !electionText.test(line) &&
+    !startUpText.test(withoutPrefix(line)) &&
+    (syncFailureText.test(line) || (syncText.test(line) && errorText.test(line)))
+  );
+}
+
+/**
+ * The lines in which a master or a replica says why a sync failed, the oldest first. Of a replica's
+ * attempts only the latest with an outcome counts, because an earlier obstacle may be gone.
+ */
 export function syncLines(log: string, hide?: Hide): readonly string[] {
-  const failures = linesOf(log).filter(
-    (line) =>
-      !electionText.test(line) &&
-      !startUpText.test(withoutPrefix(line)) &&
-      (syncFailureText.test(line) || (syncText.test(line) && errorText.test(line))),
+  const lines = linesOf(log);
+  const endAt = lines.findLastIndex(
+    (line) => (isSyncFailure(line) || attemptSuccess.test(line)) && isOfReplica(line),
+  );
+  const beginAt = lines.findLastIndex(
+    (line, at) => at < endAt && attemptStart.test(withoutPrefix(line)),
+  );
+  const failures = lines.filter(
+    (line, at) => isSyncFailure(line) && (at > beginAt || !isOfReplica(line)),
   );
   return shortened(distinct(failures).slice(-maxSyncLines), hide);
 }

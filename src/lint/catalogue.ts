@@ -3,6 +3,7 @@ import { liveRules } from './live/rules.ts';
 import type { LintFinding } from './result.ts';
 import type { LintRule, LiveRule, ReleaseRule } from './rule.ts';
 import { accessRules } from './rules/access.ts';
+import { apiAccessRule } from './rules/api-access.ts';
 import { budgetRules } from './rules/budgets.ts';
 import { capacityRules } from './rules/capacity.ts';
 import { changedFileRules } from './rules/changed-files.ts';
@@ -57,6 +58,7 @@ export const serverRules: readonly LintRule[] = [
   ...podIdentityRules,
   crashRule,
   noEffectRule,
+  apiAccessRule,
   memoryRequestRule,
   blockedDrainRule,
   monitoredNameRule,

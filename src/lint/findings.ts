@@ -22,6 +22,7 @@ import { bySeverity } from './result.ts';
 import type { LintedRelease } from './rule.ts';
 import { releaseRules } from './rules/release.ts';
 import { unjudgedSupplyNotes } from './rules/supplied-settings.ts';
+import { unknownReleaseNotes } from './rules/unknown-directive.ts';
 import { severityFor } from './severity.ts';
 import { type Subject, subjectsOf } from './subject.ts';
 
@@ -175,6 +176,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
   const notes = [
     ...new Set([...subjects.flatMap(hiddenVariableNotes), ...subjects.flatMap(unmountedNotes)]),
     ...new Set(subjects.flatMap(unjudgedSupplyNotes)),
+    ...new Set(subjects.flatMap(unknownReleaseNotes)),
   ];
   return {
     servers: subjects.map(({ workload, container, kind, settings }) => ({

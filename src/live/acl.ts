@@ -2,6 +2,7 @@
 
 import { sha256 } from '../platform/sha256.ts';
 import type { Reply } from '../redis/connection.ts';
+import { knownAclWord } from '../redis/versions.ts';
 import type { ChangedSecret, DataState, LiveServer } from './reading.ts';
 
 /** FAILOVER ABORT, which only some Sentinels send. */
@@ -47,12 +48,17 @@ export function watchersIn(clients: string): readonly Watcher[] {
     }));
 }
 
-/** A line of ACL LIST is `user NAME RULE…`. */
+/** A user's line of ACL LIST is `user NAME RULE…`. */
 function rulesByUser(lines: readonly unknown[]): readonly (readonly [string, readonly string[]])[] {
-  return lines.map((line) => {
-    const [, name = '', ...rules] = String(line).split(' ');
-    return [name, rules];
+  return lines.flatMap((line) => {
+    const [kind, name = '', ...rules] = String(line).split(' ');
+    return kind === 'user' ? [[name, rules] as const] : [];
   });
+}
+
+/** An unknown word, such as Valkey's `role=NAME`, may grant or deny anything. A selector is in brackets. */
+function hasUnknownWord(rules: readonly string[]): boolean {
+  return rules.some((rule) => !knownAclWord.test(rule.replaceAll(/^\(|\)$/g, '')));
 }
 
 /**
@@ -68,11 +74,12 @@ function mayRun(
   if (users instanceof Error && users.message.startsWith('NOPERM')) return null;
   const isAbout = (rule: string) =>
     /^[+-]/.test(rule) && ['@all', ...names].includes(rule.slice(1));
-  return rulesByUser(Array.isArray(users) ? users : [])
+  const answers = rulesByUser(Array.isArray(users) ? users : [])
     .filter(([name, rules]) =>
       watchers.length > 0 ? watchers.includes(name) : rules.includes('on'),
     )
-    .every(([, rules]) => rules.findLast(isAbout)?.[0] === '+');
+    .map(([, rules]) => (hasUnknownWord(rules) ? null : rules.findLast(isAbout)?.[0] === '+'));
+  return answers.includes(false) ? false : !answers.includes(null) || null;
 }
 
 /** Whether ACL LIST shows that this user may not read settings. */
@@ -103,7 +110,7 @@ export function deniedCommands(
   if (!Array.isArray(commands) || !Array.isArray(users) || watchers.length === 0) return [];
   const plain = users.filter((line) => !/ \(| \+(slaveof|failover)\|/.test(String(line)));
   return Object.entries(promotion).flatMap(([command, names], at) =>
-    commands[at] && watchers.every((user) => !mayRun([command, ...names], plain, [user]))
+    commands[at] && watchers.every((user) => mayRun([command, ...names], plain, [user]) === false)
       ? command
       : [],
   );
@@ -168,9 +175,12 @@ export function acceptedPasswords(
   if (!Array.isArray(users))
     return new Map(requirepass ? [['default', [sha256(requirepass)]]] : []);
   return new Map(
-    rulesByUser(users).map(([name, rules]) => {
+    rulesByUser(users).flatMap(([name, rules]): [string, 'any' | readonly string[]][] => {
+      if (rules.includes('off')) return [[name, []]];
+      if (rules.includes('nopass')) return [[name, 'any']];
       const digests = rules.flatMap((rule) => (rule.startsWith('#') ? rule.slice(1) : []));
-      return [name, rules.includes('off') ? [] : rules.includes('nopass') ? 'any' : digests];
+      // An unknown word may be another form of a password.
+      return digests.length === 0 && hasUnknownWord(rules) ? [] : [[name, digests]];
     }),
   );
 }

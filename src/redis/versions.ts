@@ -39,13 +39,62 @@ export interface Release extends Partial<Record<Listed, string>> {
   readonly traits?: readonly Trait[];
   /** RDB_VERSION of rdb.h. */
   readonly rdbFormat?: number;
+  readonly stops?: StoppingDefault;
 }
 
-/** The names come from `--help`, `COMMAND DOCS`, `CONFIG GET *` and the options' choices in these versions. */
+type Setting = readonly [name: string, value: string];
+
+/** A default at which a server exits, although earlier releases start. */
+export interface StoppingDefault {
+  readonly when: Setting;
+  /** Completes "exits at its start, because". */
+  readonly because: string;
+  /** Meets the demand. */
+  readonly cure: Setting;
+  /** Restores what earlier releases do. */
+  readonly optOut: Setting;
+}
+
+/** The newest releases that the table covers. What depends on a later version is a doubt. */
+export const knownUpTo = { redis: '8.12', valkey: '9.2' } as const;
+/**
+ * The names come from `--help`, `COMMAND DOCS`, `CONFIG GET *` and the options' choices in these
+ * versions. Later releases have only been read about, so their lists may lack names.
+ */
 export const listedUpTo = { redis: '8.8', valkey: '9.1' } as const;
 export const listedFrom = '6.0';
 /** The only option of the listed versions that a later version rejects. */
 export const removedOption = 'gopher-enabled';
+/** The last minor version of each series of Redis that has ended. */
+export const lastMinors: Readonly<Record<number, number>> = { 3: 2, 4: 0, 5: 0, 6: 2, 7: 4 };
+/** A lower number in a tag is the version of somebody's own image. */
+export const firstMajors = { redis: 3, valkey: 7 } as const;
+/** Valkey left the RDB formats from 12 to 79 to Redis, and reads none of those. */
+export const lastSharedFormat = 11;
+
+/**
+ * The first version of each series whose official image has a change; later series have it too. Valkey
+ * publishes its current tags again when a Dockerfile changes, so these are the versions that were
+ * current at its pull requests 84 and 162 (valkey-io/valkey-container).
+ */
+export const imageChanges = {
+  redis: { volumeRemoved: ['8.6.0'], initAdded: [] },
+  valkey: {
+    volumeRemoved: ['7.2.10', '8.0.4', '8.1.3'],
+    initAdded: ['7.2.14', '8.0.11', '8.1.10', '9.0.6', '9.1.2'],
+  },
+} as const;
+
+/** The words of ACL LIST whose effect on a user's commands and passwords is known. */
+export const knownAclWord =
+  /^(?:on|off|nopass|(?:all|reset)(?:keys|channels|dbs)|(?:all|no)commands|(?:skip-)?sanitize-payload|db=.*|[-+#~%&].*)$/;
+
+/** The flags of CLUSTER NODES and of a Sentinel's entries. */
+export const knownFlags: ReadonlySet<string> = new Set(
+  'myself master slave fail? fail handshake noaddr nofailover sentinel s_down o_down disconnected master_down failover_in_progress promoted reconf_sent reconf_inprog reconf_done force_failover script_kill_sent master_reboot coordinated_failover'.split(
+    ' ',
+  ),
+);
 
 /** Where sources disagree by a minor version, the earlier one is used. Modules are not included. */
 export const releases: readonly Release[] = [
@@ -122,13 +171,15 @@ export const releases: readonly Release[] = [
     leftOut: 'cluster-slot-stats-enabled',
     command: 'cluster|slot-stats',
   },
-  { redis: '8.2', command: 'vismember xackdel xdelex' },
+  { redis: '8.2', command: 'vismember' },
+  { redis: '8.2', valkey: '9.2', command: 'xackdel xdelex' },
   {
     redis: '8.4',
     leftOut:
       'aof-load-corrupt-tail-max-size cluster-slot-migration-handoff-max-lag-bytes cluster-slot-migration-write-pause-timeout lookahead',
-    command: 'cluster|migration delex digest trimslots vrange',
+    command: 'cluster|migration digest trimslots vrange',
   },
+  { redis: '8.4', valkey: '9.2', command: 'delex' },
   { redis: '8.4', valkey: '9.0', command: 'cluster|syncslots' },
   { redis: '8.4', valkey: '9.1', command: 'msetex' },
   {
@@ -140,10 +191,35 @@ export const releases: readonly Release[] = [
   {
     redis: '8.8',
     command:
-      'arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring arscan arseek arset increx xnack',
+      'arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring arscan arseek arset xnack',
     rdbFormat: 14,
   },
-  { redis: '8.12', leftOut: 'cluster-bus-port-protected-mode' },
+  { redis: '8.8', valkey: '9.2', command: 'increx' },
+  {
+    redis: '8.10',
+    leftOut:
+      'backup-sealed-ttl backupdirname hash-max-template-entries hash-min-template-entries hash-rdb-load-max-template-entries hash-rdb-load-min-template-entries hash-rdb-load-template-disassembly-threshold',
+    telling: ['preload-file', 'repl-compression-max-latency', 'tls-expected-peer-name'],
+    flag: '--latency-percentiles',
+    command: 'backup blmovem himport lmovem sdiffcard sunioncard',
+    rdbFormat: 15,
+  },
+  { redis: '8.10', valkey: '9.2', telling: ['repl-compression'] },
+  {
+    redis: '8.12',
+    // The latest patch releases of 8.2 to 8.10 have the bus's option too, with the default `no`.
+    leftOut: 'cluster-bus-port-protected-mode stream-stats',
+    telling: ['bitmap-default-roaring', 'tls-groups'],
+    command:
+      'bitrangeintarray bless sexpire sexpireat sexpiretime spexpire spexpireat spexpiretime spttl sttl',
+    rdbFormat: 17,
+    stops: {
+      when: ['cluster-enabled', 'yes'],
+      because: 'its cluster bus has no TLS',
+      cure: ['tls-cluster', 'yes'],
+      optOut: ['cluster-bus-port-protected-mode', 'no'],
+    },
+  },
   { valkey: '7.0', rdbFormat: 11 },
   {
     valkey: '8.0',
@@ -171,6 +247,25 @@ export const releases: readonly Release[] = [
     rdbFormat: 80,
   },
   { valkey: '9.1', command: 'clusterscan' },
+  {
+    valkey: '9.2',
+    leftOut:
+      'forkless-infrastructure-enabled hotkeys-sampling-percentage hotkeys-top-k hotkeys-window-seconds maxmemory-scripts',
+    telling: [
+      'cluster-replica-no-failover if-empty',
+      'cluster-replica-priority',
+      'forkless-policy',
+      'maxclients-reserved',
+      'priority-preemptive-poll-interval-us',
+      'priority-subnets',
+      'repl-throttling-enabled',
+    ],
+    command:
+      'acl|delrole acl|digest acl|getrole acl|roles acl|setrole config|info phpathcount phpathdel phpathscan phprefixes phset',
+    option:
+      'rdbcompression|lz4 rdbcompression|zstd role tls-alt-cert-file tls-alt-key-file tls-alt-key-file-pass',
+    rdbFormat: 81,
+  },
   {
     redis: listedUpTo.redis,
     valkey: listedUpTo.valkey,
@@ -213,6 +308,37 @@ export const versionsByDirective: ReadonlyMap<string, readonly string[]> = new M
   ),
 );
 
+/** A patch release may get these from a later version, even from one that was not asked. */
+export const backportedOptions: readonly string[] = [
+  ...directiveTable.backported.split(','),
+  ...releases
+    .flatMap(({ leftOut }) => leftOut?.split(' ') ?? [])
+    .filter((one) => !versionsByDirective.has(one)),
+];
+
+/** Whether the version is pinned to a release after the newest that the table covers. */
+export function isBeyondTable({ family, version }: ServerVersion): boolean {
+  return version !== null && isBefore(knownUpTo[family], version);
+}
+
+/** @param text `7.0.15` or `valkey 8.1.1`, as a server's view has it */
+export function answeredVersion(text: string): ServerVersion {
+  return {
+    family: text.startsWith('valkey ') ? 'valkey' : 'redis',
+    version: text.replace('valkey ', ''),
+  };
+}
+
+/** The defaults that stop `version`, and that `other` does not have. */
+export function stoppingDefaults(
+  version: ServerVersion,
+  other?: ServerVersion,
+): readonly StoppingDefault[] {
+  return releases.flatMap(
+    (one) => (knows(version, one) && !(other && knows(other, one)) && one.stops) || [],
+  );
+}
+
 /**
  * The option or value in a directive at which a version exits, with the release that added it.
  * Lint reports it, and a run refuses a local server that would hide it.
@@ -221,6 +347,7 @@ export function optionTooNew(
   version: ServerVersion,
   { name, words }: { readonly name: string; readonly words: readonly (string | null)[] },
 ): { readonly option: string; readonly release: Release } | undefined {
+  if (isBeyondTable(version)) return undefined;
   // Patch releases of 6.0 got some options of 6.2, but not the one behind this trait.
   if (!hasTrait(version, 'resolve-hostnames') && name !== 'sentinel resolve-hostnames')
     return undefined;

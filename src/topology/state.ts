@@ -6,6 +6,7 @@ import type { PodState } from '../model/kube/pod.ts';
 import type { CheckId } from '../model/verdict/finding.ts';
 import type { Violation } from '../model/verdict/violation.ts';
 import type { NodeView } from '../model/view.ts';
+import { knownFlags } from '../redis/versions.ts';
 
 /**
  * The state of all pods and servers at one instant, computed from the events alone. The run and the
@@ -162,6 +163,18 @@ export function answersIn({ views, sentinels }: WorldState) {
     servers: [...views.values()].flatMap(({ server }) => server ?? []),
     sentinels: [...sentinels.values()].flatMap(({ sentinel }) => sentinel ?? []),
   };
+}
+
+/** The flags in the latest answers that no known release has. */
+export function unknownFlagsIn(world: WorldState): readonly string[] {
+  const { servers, sentinels } = answersIn(world);
+  const entries = [
+    ...servers.flatMap(({ nodes }) => nodes),
+    ...sentinels
+      .flatMap(({ masters }) => masters)
+      .flatMap((one) => [one, ...one.replicas, ...one.sentinels]),
+  ];
+  return [...new Set(entries.flatMap(({ flags }) => flags))].filter((one) => !knownFlags.has(one));
 }
 
 /** Whether a pod is neither terminating nor ended. */

@@ -283,7 +283,8 @@ function isInvolved(
     .flatMap(({ workloads }) => workloads)
     .findLast(({ name }) => name.endsWith(`/${workload}`));
   // What is no client may be what should have formed or repaired Redis.
-  if (declared?.formingJobs?.includes(workload) || own?.supportsRedis) return true;
+  if (declared?.formingJobs?.includes(workload) || own?.supportsRedis || own?.steersTraffic)
+    return true;
   return own === undefined && !run.plan.setup.existing;
 }
 

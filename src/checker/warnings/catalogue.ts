@@ -40,6 +40,7 @@ import { serverWarnings } from './servers.ts';
 import {
   clientsOfAllRoles,
   clientsOfEmptyServices,
+  emptyServices,
   readinessDelays,
   readySooner,
   servicesWithoutListener,
@@ -136,9 +137,18 @@ const entries = {
       at: [],
     },
   },
+  'service-without-endpoint': {
+    summary: "a Service on Redis's or the Sentinels' port has no endpoint, and no known client",
+    detect: emptyServices,
+    fix: {
+      summary:
+        "Make the Service's selector match the labels of the servers' pods, or remove the Service",
+      at: [],
+    },
+  },
   'service-without-listener': {
     summary:
-      'a Service with a cluster IP selects the Redis pods, and refuses connections on every port',
+      "a Service with a cluster IP selects the Redis pods, and refuses connections on every port, or on Redis's or the Sentinels'",
     detect: servicesWithoutListener,
     fix: {
       summary:

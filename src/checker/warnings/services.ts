@@ -48,10 +48,27 @@ export function clientsOfEmptyServices(run: RunIndex): readonly Occurrence[] {
     }));
 }
 
+/** The Services that had no endpoint while the servers were healthy, and that no known client names. */
+export function emptyServices(run: RunIndex): readonly Occurrence[] {
+  const world = healthyWorld(run);
+  if (world === null) return [];
+  const named = ofKind(run.events, 'service-clients').flatMap(({ clients }) => clients);
+  const isFilled = (service: string): boolean => Boolean(world.endpoints.get(service)?.length);
+  const services = ofKind(run.events, 'redis-services').flatMap((event) => event.services);
+  return services
+    .filter(({ service }) => !isFilled(service) && !named.some((one) => one.service === service))
+    .map(({ service, place }) => ({
+      subject: `Service/${service}`,
+      message: `Service ${service} had no endpoint although the servers were ready, so any client that uses it cannot reach Redis`,
+      evidence: [],
+      place,
+    }));
+}
+
 export function servicesWithoutListener({ events }: RunIndex): readonly Occurrence[] {
   return ofKind(events, 'service-without-listener').map(({ service, message, place }) => ({
     subject: `Service/${service}`,
-    message: `Service ${service} selects the Redis pods, but leads to no port on which they listen`,
+    message: `Service ${service} selects the Redis pods, but refuses connections`,
     evidence: [message],
     place,
   }));

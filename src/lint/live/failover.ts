@@ -8,7 +8,7 @@ import type { LiveRedis, LiveServer } from '../../live/reading.ts';
 import { firstFew, quantity } from '../../model/text/quantity.ts';
 import type { ReplicationInfo } from '../../model/view.ts';
 import { promotionCandidates } from '../../redis/promotion-bars.ts';
-import { answersIn, type CheckViolation } from '../../topology/state.ts';
+import { answersIn, type CheckViolation, unknownFlagsIn } from '../../topology/state.ts';
 import { violationText } from '../../topology/violation-text/violation-text.ts';
 import type { Failover } from '../result.ts';
 import type { Neighbours } from '../rule.ts';
@@ -68,6 +68,7 @@ export function failoverOf(redis: LiveRedis, { declared, all }: Neighbours): Fai
     ...obstacles.flat().map(({ reason }) => reason),
     ...(doubt ? [`its state is not settled: ${violationText(doubt.violation)}`] : []),
     ...unresolvableNames(redis).slice(0, 1),
+    ...unknownFlagsIn(redis.world).map((flag) => `this tool does not know the flag ${flag}`),
     ...shards.flatMap(({ master }) => (master && writeDoubt(master)) ?? []),
     ...(shards.length === 0 ? ['no server is known as its master'] : []),
   ];
@@ -234,7 +235,8 @@ function mayRefuse({ pod, state, changedSecret }: LiveServer): string | null {
   }
   if (!state?.first.has('slave_priority')) return `${pod.name} does not tell its priority`;
   const { lacksCommands } = state;
-  if (lacksCommands === null) return `${pod.name} refused COMMAND INFO or ACL LIST`;
+  if (lacksCommands === null)
+    return `${pod.name} refused COMMAND INFO or ACL LIST, or has an ACL rule that this tool does not know`;
   return lacksCommands.length === 0
     ? null
     : `${pod.name} has renamed or denies ${lacksCommands.join(', ').toUpperCase()}, which a Sentinel sends to promote it`;

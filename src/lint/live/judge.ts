@@ -16,6 +16,7 @@ import { firstFew } from '../../model/text/quantity.ts';
 import { shellWord } from '../../model/text/shell-word.ts';
 import { hiding } from '../../redact/filter.ts';
 import type { Redact } from '../../redact/redact.ts';
+import { answeredVersion, stoppingDefaults } from '../../redis/versions.ts';
 import { serverRules } from '../catalogue.ts';
 import { lintSettings } from '../reported.ts';
 import {
@@ -27,6 +28,7 @@ import {
 } from '../result.ts';
 import type { Neighbours } from '../rule.ts';
 import { memoryRequestOf, memoryRequestRule } from '../rules/eviction.ts';
+import { stoppingDefaultRuleId } from '../rules/refused-config.ts';
 import { type Subject, subjectsOf } from '../subject.ts';
 import { lintWithFixes } from '../with-fixes.ts';
 import { withoutSecrets } from '../without-secrets.ts';
@@ -219,6 +221,7 @@ async function lintDeclared(
   // Flags with --only are those of a suite.
   const findings = [...result.findings, ...reported]
     .filter(({ id, fix }) => id !== memoryRequestRule.id || !gotRequests(read, fix.place.object))
+    .filter(({ id, fix }) => id !== stoppingDefaultRuleId || !disprovesStop(read, fix.place.object))
     .map((one) => forOwner(one, objects))
     .map((one) =>
       one.confirm.includes(' --only ')
@@ -237,6 +240,15 @@ async function lintDeclared(
     return { ...server, settingsHidden: server.settingsHidden && !isTold };
   });
   return { ...result, servers, findings, declared: subjectsOf(objects) };
+}
+
+/** Whether a server of the workload runs on a release that the table says would exit. */
+function disprovesStop({ redises }: LiveNamespace, workload: string): boolean {
+  return redises
+    .flatMap((redis) => serversOf(redis, 'data'))
+    .filter((server) => objectName(server.workload) === workload)
+    .flatMap(({ view }) => view.server?.version ?? [])
+    .some((answered) => stoppingDefaults(answeredVersion(answered)).length > 0);
 }
 
 /** LimitRanges and webhooks are not read, but a workload's pods show the requests that they set. */

@@ -107,7 +107,7 @@ export function sentinelVotes(redis: LiveRedis, { key, name, master }: LiveShard
   if (mute && needs > 1) {
     const what =
       mute.server.givesVote === null
-        ? 'refused ACL LIST or has a restricted user, so it may deny'
+        ? 'refused ACL LIST, or has a restricted user or an unknown ACL rule, so it may deny'
         : 'denies';
     // A candidate's vote for itself takes no command.
     const answer = left.length - denying.length + 1 < needs ? no : unread;

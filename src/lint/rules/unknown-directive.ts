@@ -5,17 +5,23 @@ import { publicRepository } from '../../kube/original-image.ts';
 import { lineAt } from '../../patch/edits.ts';
 import { redactor } from '../../redact/redact.ts';
 import {
+  backportedOptions,
   directiveTable,
   hasTrait,
+  knownUpTo,
   listedUpTo,
   optionTooNew,
-  releases,
   versionsByDirective,
 } from '../../redis/versions.ts';
 import { meantDirective } from '../../source/server/directive-names.ts';
 import type { Server } from '../../source/server/server.ts';
 import { canonical, type Directive } from '../../source/server/settings.ts';
-import { imageVersionOf, isAtLeast, surelyHas } from '../../source/server/version.ts';
+import {
+  imageVersionOf,
+  isAtLeast,
+  isUnknownRelease,
+  surelyHas,
+} from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
 
 interface Unknown extends Pick<Directive, 'name' | 'origin'> {
@@ -29,13 +35,6 @@ interface Unknown extends Pick<Directive, 'name' | 'origin'> {
 }
 
 const spellings = Map.groupBy(versionsByDirective.keys(), canonical);
-/** A patch release may get these from a later version, even from one that was not asked. */
-const backported = [
-  ...directiveTable.backported.split(','),
-  ...releases
-    .flatMap(({ leftOut = '' }) => leftOut.split(' '))
-    .filter((one) => !spellings.has(one)),
-];
 
 /** Whether the server gets the line: no script overwrites it, or edits any file. */
 function arrives(server: Server, { name, isVerbatim }: Directive): boolean {
@@ -70,7 +69,7 @@ function laterOptions(server: Server): readonly Unknown[] {
   return server.settings.directives.flatMap((directive) => {
     const { name, origin } = directive;
     const found = optionTooNew(version, directive);
-    if (!found || backported.includes(name) || !arrives(server, directive)) return [];
+    if (!found || backportedOptions.includes(name) || !arrives(server, directive)) return [];
     const isForSentinel = name.startsWith('sentinel ');
     if (isForSentinel ? server.kind === 'data' : ignoresNames && found.option === name) return [];
     const since = found.release[family];
@@ -120,7 +119,7 @@ function unknownNames(server: Server): readonly Unknown[] {
       .replaceAll(/^\W+|--/g, ' ')} `;
     const written = all.find((one) => line.includes(` ${one} `));
     const known = (written ? [written] : all).flatMap((one) => versionsByDirective.get(one) ?? []);
-    if (known.includes(version) || (mayBeNewer && backported.includes(name))) return [];
+    if (known.includes(version) || (mayBeNewer && backportedOptions.includes(name))) return [];
     const later = known.find(
       (one) =>
         one.startsWith(image.family) && one.localeCompare(version, 'en', { numeric: true }) > 0,
@@ -135,6 +134,15 @@ function unknownNames(server: Server): readonly Unknown[] {
     };
     return arrives(server, directive) ? found : [];
   });
+}
+
+export function unknownReleaseNotes(server: Server): readonly string[] {
+  const image = imageVersionOf(server);
+  if (!image || !isUnknownRelease(image) || !publicRepository(String(server.container.spec.image)))
+    return [];
+  return [
+    `${image.name} is newer than ${knownUpTo[image.family]}, the last release that this tool knows, so what depends on the version is not judged; a run with --provider kind asks the image itself`,
+  ];
 }
 
 export const unknownDirectiveRule: LintRule = {

@@ -10,7 +10,12 @@ import { removedDataSafeguards } from '../../source/safeguards.ts';
 import { persistentFolder } from '../../source/server/mistakes.ts';
 import { savesOnRequest } from '../../source/server/persistence.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
-import { imageVersionOf, refusesDataOf, takesSnapshots } from '../../source/server/version.ts';
+import {
+  imageVersionOf,
+  isUnknownRelease,
+  refusesDataOf,
+  takesSnapshots,
+} from '../../source/server/version.ts';
 import { serverFacts } from '../../source/server-facts.ts';
 import { dataClaims, folderInClaim, isRenamed, sharedClaim } from '../predecessors.ts';
 import { type LintRule, originOf } from '../rule.ts';
@@ -53,7 +58,7 @@ function mayRefuseFormat(server: Subject, previous: Subject): boolean {
   const [to, from] = [imageVersionOf(server), imageVersionOf(previous)];
   if (!to || !from) return true;
   const atWorst = refusesDataOf({ ...to, newest: to.pulled }, { ...from, oldest: from.newest });
-  return atWorst && !refusesDataOf(to, from);
+  return atWorst !== false && refusesDataOf(to, from) === false;
 }
 
 /** What decides whether the new server loads the old one's files, and lint cannot read. */
@@ -162,7 +167,8 @@ export const regressionRule = {
 export const upgradeRules: readonly LintRule[] = [
   {
     id: 'older-server-on-newer-data',
-    description: "the next release's server cannot read the RDB format of the one before",
+    description:
+      "the next release's server cannot read the RDB format of the one before, or is older than one that this tool does not know",
     severity: {
       errorWhen:
         'the manifests show that the server loads RDB data from a claim, or syncs from a master of the old version',
@@ -178,7 +184,8 @@ export const upgradeRules: readonly LintRule[] = [
     of: 'data',
     check(server, previous) {
       const [to, from] = [imageVersionOf(server), previous && imageVersionOf(previous)];
-      if (!previous || !to || !from || !refusesDataOf(to, from)) return null;
+      const refuses = to && from && refusesDataOf(to, from);
+      if (!previous || !to || !from || refuses === false) return null;
       if (settingValue(server, 'rdb-version-check', 'strict') === 'relaxed') return null;
       const readsRdb = !(loadsOnlyCommands(previous) && loadsOnlyCommands(server));
       const loadsFiles = readsRdb && inheritsFiles(server, previous);
@@ -186,9 +193,13 @@ export const upgradeRules: readonly LintRule[] = [
       if (!loadsFiles && !syncs && !(readsRdb && mayInheritFiles(server, previous))) return null;
       const files = loadsFiles ? `the data in ${persistentFolder(server)}` : 'any saved data';
       const { name, origin } = server.container;
+      const unknown = [from, to].find(isUnknownRelease)?.name;
+      const claim = refuses
+        ? `does not read the RDB format of ${from.name}:`
+        : `may not read the RDB format of ${from.name}, since this tool does not know ${unknown}. If it does not,`;
       return {
         origin: below(origin, 'image'),
-        message: `${to.name} does not read the RDB format of ${from.name}: after the upgrade the server cannot load ${files}${syncs ? ', nor sync from a master that is not replaced yet' : ''}`,
+        message: `${to.name} ${claim} after the upgrade the server cannot load ${files}${syncs ? ', nor sync from a master that is not replaced yet' : ''}`,
         // Another chart's scripts may not work in the old image.
         snippet: isRenamed(server, previous)
           ? null
@@ -253,7 +264,7 @@ export const upgradeRules: readonly LintRule[] = [
       const message = `with appendonly now off, the server ignores the append-only file in ${persistentFolder(server)}, and the one before has no save points, so it starts without the data`;
       const [to, from] = [imageVersionOf(server), imageVersionOf(previous)];
       // A snapshot in a format that it refuses would keep the new server from starting.
-      if (to && from && refusesDataOf(to, from))
+      if (to && from && refusesDataOf(to, from) !== false)
         return { origin, message: `${message}; solve older-server-on-newer-data first` };
       // One SAVE would miss the writes that follow it.
       const snippet = inEveryPod(previous, (cli) => [`${cli} config set save "300 1" | grep OK`]);

@@ -31,6 +31,8 @@ export interface DeclaredWorkload {
    * repairs Redis.
    */
   readonly supportsRedis?: true;
+  /** It addresses this Redis and may change Services or pods. It is still watched as a client. */
+  readonly steersTraffic?: true;
   /** The plan's upgrade replaces or removes its pods. */
   readonly upgraded?: true;
   /**

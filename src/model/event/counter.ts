@@ -12,6 +12,7 @@ export type CounterEvent =
   | WritesRefusedEvent
   | ServiceRefusesEvent
   | ServiceWithoutListenerEvent
+  | RedisServicesEvent
   | RequestsRefusedEvent
   | ErrorCountsEvent
   | KeyspaceEvent;
@@ -45,6 +46,12 @@ interface ServiceRefusesEvent {
 interface ServiceWithoutListenerEvent extends Omit<ServiceRefusesEvent, 'kind'> {
   readonly kind: 'service-without-listener';
   readonly place: Place;
+}
+
+/** The Services on Redis's or the Sentinels' ports that should have endpoints, whoever uses them. */
+interface RedisServicesEvent {
+  readonly kind: 'redis-services';
+  readonly services: readonly { readonly service: string; readonly place: Place }[];
 }
 
 /** The app served no page, and Redis counted this error only while the page was requested. */

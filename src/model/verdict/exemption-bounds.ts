@@ -37,8 +37,8 @@ export const exemptionBounds = {
   'route-login':
     'Only its login, its rights, its use of TLS or its master name; the rest of its route is tried',
   'route-policy': 'Only what the policy allows; the route is tried as if there were none',
-  'stand-in-input':
-    "Only an exporter with an input that embedded's stand-in does not support; kind runs the real one",
+  'stand-in-input': "Only an exporter that embedded's stand-in cannot play; kind runs the real one",
+  'unknown-flag': 'Only what that flag means; roles, known flags and the failover are still judged',
   'stand-in-password':
     'Only whether its password is right; one from another place in a secret store is inconclusive',
 } as const satisfies Readonly<Record<string, string>>;

@@ -34,6 +34,8 @@ interface PendingCall {
 
 /** The process of the embedded node: starts it, sends it calls, and ends it. */
 export class NodeProcess {
+  /** The parts of the set-up without which the node went on, a line each. */
+  readonly notTested = new Set<string>();
   readonly #child: ChildProcess;
   readonly #pending = new Map<number, PendingCall>();
   readonly #log: (line: string) => void;
@@ -188,6 +190,7 @@ export class NodeProcess {
 
   #receive(message: FromAgent): void {
     if (message.kind === 'log') this.#log(message.line);
+    else if (message.kind === 'not-tested') this.notTested.add(message.line);
     else if (message.kind === 'fatal') this.#fail(message.reason);
     else if (message.kind === 'ready') this.#ready?.resolve(undefined);
     else if (message.kind === 'reply') this.#pending.get(message.id)?.resolve(message.reply);

@@ -119,4 +119,5 @@ export type FromAgent =
   | { readonly kind: 'failure'; readonly id: number | null; readonly error: RemoteError }
   /** The run cannot go on; every call fails with this reason from now on. */
   | { readonly kind: 'fatal'; readonly reason: string }
+  | { readonly kind: 'not-tested'; readonly line: string }
   | { readonly kind: 'log'; readonly line: string };

@@ -1,4 +1,5 @@
 import { providerTraits } from '../../model/provider-traits.ts';
+import { notTestedPrefix } from '../../model/report.ts';
 import { capabilitiesOf } from '../capabilities.ts';
 import { disturbanceName } from '../disturbance.ts';
 import type { Provider, ProviderOptions } from '../provider.ts';
@@ -53,7 +54,11 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
     environment: () => ({
       provider: 'embedded',
       kubernetes: 'embedded (imitates 1.34)',
-      fidelity: [...fidelityOf(nodes, nodeLoss), ...fidelity],
+      fidelity: [
+        ...fidelityOf(nodes, nodeLoss),
+        ...fidelity,
+        ...[...agent.notTested].map((line) => notTestedPrefix + line),
+      ],
     }),
     apply: async (objects, abort) => {
       ({ fidelity } = await agent.call('apply', { objects }, abort));

@@ -1,6 +1,7 @@
 import type { MetricsEvent } from '../../model/event/fault.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import { noRedisUp } from '../../pod/observer/observer-protocol.ts';
+import { matchImage } from '../../provider/embedded/agent/image/image-match.ts';
 import { exporterPorts } from '../../source/parts/exporters.ts';
 import { livePods } from '../../topology/state.ts';
 import type { TopologyContext } from '../context.ts';
@@ -44,6 +45,10 @@ export async function askExporters(
           asked,
           server: { role },
           ...metrics,
+          ...(metrics.error === 'ECONNREFUSED' &&
+            isImitated(context, uid, container) && {
+              refusal: 'the way in which its container starts it',
+            }),
         });
         return;
       }
@@ -51,6 +56,14 @@ export async function askExporters(
     }
   };
   await Promise.all(livePods(recorder.world).flatMap((pod) => exportersOf(pod, ports).map(ask)));
+}
+
+/** Whether embedded's own exporter runs there, which may have ended for a gap of its own. */
+function isImitated({ provider, recorder }: TopologyContext, uid: string, name: string): boolean {
+  const container = recorder.world.pods.get(uid)?.pod.containers.find((one) => one.name === name);
+  return (
+    provider.traits.imitatesKubernetes && matchImage(container?.image ?? '')?.family === 'exporter'
+  );
 }
 
 function exportersOf(

@@ -5,10 +5,17 @@ import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import { authorityOf } from '../../redis/address.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
 import { sentinelPort } from '../../source/parts/server-container.ts';
-import { livePods, type WorldState } from '../../topology/state.ts';
+import { declaredPorts } from '../../source/server/signs.ts';
+import { podUidOf } from '../../topology/state.ts';
 import type { ObservedContext } from '../context.ts';
 import { listeningPorts } from '../setup/start/listening.ts';
-import { type RedisServer, redisServers, sentinelOf, serverOf } from '../watch/world.ts';
+import {
+  type RedisServer,
+  redisServers,
+  sentinelOf,
+  sentinelServers,
+  serverOf,
+} from '../watch/world.ts';
 
 /**
  * A starting server refuses connections for a moment. If it still does after this time, it may
@@ -19,82 +26,82 @@ const refusalGraceUs = 3_000_000;
 const maxPorts = 8;
 
 /**
- * Searches for servers that refuse connections on the port from the manifests. It tries every port
- * on which their pod listens and uses the one that answers like a Redis server. Call the returned
- * function repeatedly; it searches every 3 s.
+ * Searches for servers and Sentinels that refuse connections on the port from the manifests. It tries
+ * every port that their container declares or on which their pod listens, and uses the one that
+ * answers like that kind of server. Call the returned function repeatedly; it searches every 3 s.
  */
 export function probeOtherPorts(context: ObservedContext): () => Promise<void> {
   const { recorder, setup, clock } = context;
   const refusedSince = new Map<string, number>();
-  return async () => {
-    for (const pod of livePods(recorder.world)) {
-      const view = recorder.world.views.get(pod.uid);
-      const server = serverOf(pod, setup.redisPorts);
-      const refuses = view?.status === 'unreachable' && view.error === 'ECONNREFUSED';
-      if (!refuses || server === null || view.address !== server.address) {
-        refusedSince.delete(pod.uid);
-        continue;
-      }
-      const sinceUs = refusedSince.get(pod.uid) ?? clock.nowUs();
-      refusedSince.set(pod.uid, sinceUs);
-      if (clock.nowUs() - sinceUs < refusalGraceUs) continue;
-      refusedSince.set(pod.uid, clock.nowUs());
-      const port = await answeringPort(context, pod, server);
-      if (port === null) continue;
-      const owner = portWorksElsewhere(recorder.world, server) ? pod.name : workloadOf(pod);
-      setup.redisPorts.set(`${owner}/${server.container}`, port);
-      const text = `${pod.name} answers as a Redis server on port ${port}; nothing listens on ${server.port}, where it was expected`;
-      recorder.record({ kind: 'note', text });
-      context.progress.say(text);
+  async function search(server: RedisServer, kind: Kind): Promise<void> {
+    const { world } = recorder;
+    const [views, ports] =
+      kind === 'data' ? [world.views, setup.redisPorts] : [world.sentinels, setup.sentinelPorts];
+    const [view, pod] = [views.get(server.uid), world.pods.get(podUidOf(server.uid))?.pod];
+    const refuses = view?.status === 'unreachable' && view.error === 'ECONNREFUSED';
+    if (!pod || !refuses || view.address !== server.address) {
+      refusedSince.delete(server.uid);
+      return;
     }
+    const sinceUs = refusedSince.get(server.uid) ?? clock.nowUs();
+    refusedSince.set(server.uid, sinceUs);
+    if (clock.nowUs() - sinceUs < refusalGraceUs) return;
+    refusedSince.set(server.uid, clock.nowUs());
+    const port = await answeringPort(context, pod, server, kind);
+    if (port === null) return;
+    // If another server answers where this one was expected, each has its own port.
+    const worksElsewhere = [...views.values()].some(
+      ({ uid, status, address }) =>
+        uid !== server.uid && status === 'ok' && address.endsWith(`:${server.port}`),
+    );
+    ports.set(`${worksElsewhere ? pod.name : workloadOf(pod)}/${server.container}`, port);
+    const text = `${pod.name} answers as a ${kind === 'data' ? 'Redis server' : 'Sentinel'} on port ${port}; nothing listens on ${server.port}, where it was expected`;
+    recorder.record({ kind: 'note', text });
+    context.progress.say(text);
+  }
+  return async () => {
+    for (const server of redisServers(context)) await search(server, 'data');
+    for (const server of sentinelServers(context)) await search(server, 'sentinel');
   };
 }
 
-/**
- * Whether another server answers where this one was expected. Each server then has its own port,
- * such as 7000 plus its ordinal.
- */
-function portWorksElsewhere({ views }: WorldState, { uid, port }: RedisServer): boolean {
-  return [...views.values()].some(
-    (view) => view.uid !== uid && view.status === 'ok' && view.address.endsWith(`:${port}`),
-  );
-}
+type Kind = 'data' | 'sentinel';
 
 /**
- * The port of the pod, other than the one already tried, that answers like a data server; null when
- * there is none or more than one.
+ * The port of the pod, other than the one already tried, that answers like this kind of server; null
+ * when there is none or more than one.
  */
 async function answeringPort(
   context: ObservedContext,
   pod: PodState,
   server: RedisServer,
+  kind: Kind,
 ): Promise<number | null> {
-  const listening = await listeningPorts(context, server);
-  if (listening === null || listening.open.includes(server.port)) return null;
-  const sentinel = sentinelOf(pod, context.setup)?.port;
-  const ports = listening.open.filter((port) => port !== sentinel).slice(0, maxPorts);
+  const { setup, observer } = context;
+  const open = (await listeningPorts(context, server))?.open ?? [];
+  if (open.includes(server.port)) return null;
+  const declared = setup.objects
+    .filter(({ metadata }) => metadata.name === workloadOf(pod))
+    .flatMap(containersIn)
+    .flatMap(({ name, spec }) => (name === server.container ? declaredPorts(spec) : []));
+  // Both kinds ask for a login in the same words.
+  const other = kind === 'data' ? sentinelOf(pod, setup) : serverOf(pod, setup.redisPorts);
+  const ports = [...new Set([...declared, ...open])]
+    .filter((port) => port !== other?.port && port !== server.port)
+    .slice(0, maxPorts);
   const answers = await Promise.all(
-    ports.map(async (port) => ({
-      port,
-      answer: await context.observer.ask(authorityOf({ host: server.ip, port }), [
-        'INFO',
-        'server',
-      ]),
-    })),
+    ports.map((port) => observer.ask(authorityOf({ host: server.ip, port }), ['INFO', 'server'])),
   );
-  const [only, ...others] = answers.filter(({ answer }) => isDataServer(answer));
-  return only !== undefined && others.length === 0 ? only.port : null;
+  const [only, ...others] = ports.filter((_, at) => answersAs(kind, answers[at]));
+  return only !== undefined && others.length === 0 ? only : null;
 }
 
 /** Recognises the INFO of Redis, Valkey and KeyDB, or a server that first requires a login. */
-export function isDataServer(answer: AskReply): boolean {
-  if (!answer.ok) return answer.error.class === 'NOAUTH';
-  const { reply } = answer;
-  return (
-    typeof reply === 'string' &&
-    /^redis_version:/m.test(reply) &&
-    !/^redis_mode:sentinel/m.test(reply)
-  );
+export function answersAs(kind: Kind, answer: AskReply | undefined): boolean {
+  if (!answer?.ok) return answer?.error.class === 'NOAUTH';
+  const info = String(answer.reply);
+  const isSentinel = /^(redis|server)_mode:sentinel/m.test(info);
+  return kind === 'data' ? /^redis_version:/m.test(info) && !isSentinel : isSentinel;
 }
 
 /** A network policy may drop the packets to a port that the manifests do not name. */
@@ -122,12 +129,7 @@ export async function findHiddenSentinels(context: ObservedContext): Promise<boo
       observer.ask(authorityOf({ host: ip, port: sentinelPort }), ['INFO', 'server'], options),
     ),
   );
-  const found = asked.filter((_, index) => {
-    const answer = answers[index];
-    return answer?.ok
-      ? /^redis_mode:sentinel|^server_mode:sentinel/m.test(String(answer.reply))
-      : answer?.error.class === 'NOAUTH';
-  });
+  const found = asked.filter((_, at) => answersAs('sentinel', answers[at]));
   if (found.length === 0) return false;
   for (const { pod, uid, container } of found) {
     const state = recorder.world.pods.get(uid)?.pod;

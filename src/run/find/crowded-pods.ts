@@ -3,7 +3,7 @@ import { authorityOf } from '../../redis/address.ts';
 import type { WorldState } from '../../topology/state.ts';
 import type { ObservedContext } from '../context.ts';
 import { type RedisServer, redisServers } from '../watch/world.ts';
-import { isDataServer } from './ask-servers.ts';
+import { answersAs } from './ask-servers.ts';
 
 /** Another server of the set-up in the pod of one that was found. */
 interface Neighbour {
@@ -33,7 +33,7 @@ export function refuseCrowdedPods(context: ObservedContext): () => Promise<void>
         const runId = world.views.get(found.uid)?.server?.runId;
         // one server may listen on two ports, one of them for TLS
         const isSame = answer.ok && runId !== undefined && String(answer.reply).includes(runId);
-        return isDataServer(answer) && !isSame
+        return answersAs('data', answer) && !isSame
           ? [`${found.pod} has one at ${found.address} and one at ${address}`]
           : [];
       }),

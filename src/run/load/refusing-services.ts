@@ -12,7 +12,9 @@ import { exporterPorts } from '../../source/parts/exporters.ts';
 import { dataPort, selects, serversIn } from '../../source/parts/redis-service.ts';
 import { servicesOfClients } from '../../source/parts/services/service-clients.ts';
 import type { Client } from '../../source/routes/route.ts';
-import { routingOfSetup } from '../../source/routes/routing.ts';
+import { hasPods, routingOfSetup } from '../../source/routes/routing.ts';
+import type { Server } from '../../source/server/server.ts';
+import { redisPort, sentinelPort } from '../../source/server/signs.ts';
 import { SetupBroken, type TopologyContext } from '../context.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
 import { redisServers } from '../watch/world.ts';
@@ -20,6 +22,7 @@ import { redisServers } from '../watch/world.ts';
 /** A node's rules for a Service follow its pods a moment later. */
 const attempts = 10;
 const pauseMs = 500;
+const usualPorts = { data: redisPort, sentinel: sentinelPort };
 
 /**
  * An operator may give its pods their role labels a whole cycle after the set-up has formed. A Service
@@ -56,21 +59,21 @@ export async function awaitOperatorServices(context: TopologyContext): Promise<v
 export async function throwIfClientsRefused(context: TopologyContext): Promise<void> {
   const { setup, recorder } = context;
   const named = servicesOfClients({ objects: setup.objects, redis: serversIn(setup.objects) });
-  const hasPods = (service: string): boolean =>
+  const isFilled = (service: string): boolean =>
     Boolean(recorder.world.endpoints.get(service)?.length);
   // A Service for a role may be empty by right, and a client with a second address may not need it.
   // One with pods that are not the source's is not dialled, because that sends the password.
   const needed = named.filter(({ service, workload, fitsNoPod }) =>
     fitsNoPod
-      ? !named.some((one) => one.workload === workload && hasPods(one.service))
-      : hasPods(service),
+      ? !named.some((one) => one.workload === workload && isFilled(one.service))
+      : isFilled(service),
   );
   const { clients } = routingOfSetup(setup);
   for (const service of setup.objects.filter((one) => one.kind === 'Service' && !isHeadless(one))) {
     const { name } = service.metadata;
     const client =
       needed.find((one) => one.service === name)?.workload ??
-      clients.find((one) => hasPods(name) && dependsOn(one, service))?.name;
+      clients.find((one) => isFilled(name) && dependsOn(one, service))?.name;
     const ports = clientPorts(service);
     if (client)
       await throwIfRefused(context, { name, ports: ports.map(({ port }) => port), client });
@@ -94,36 +97,73 @@ function clientPorts(service: KubeObject) {
   return portsOf(service).filter((one) => !/metric|export/.test(one.name ?? ''));
 }
 
-/** Dials each Service of the servers' pods that by its manifest misses their data port. */
+/**
+ * Records the Services of this Redis, and dials those of the servers' and Sentinels' pods. A Service
+ * that misses the data port by its manifest must accept on some port. Any other must accept on the
+ * port of each kind of server that it selects.
+ */
 export async function recordDeadServices(context: TopologyContext): Promise<void> {
-  const { objects } = context.setup;
-  const servers = serversIn(objects);
+  const { setup, recorder } = context;
+  const { objects } = setup;
+  const { index, services, servers } = routingOfSetup(setup);
+  const workloads = [...new Set(servers.map(({ workload }) => workload))];
   // A provider may not run the exporters.
-  const ofExporters: readonly unknown[] = [...exporterPorts(servers).values()];
-  const services = objects.filter(
+  const ofExporters: readonly unknown[] = [...exporterPorts(workloads).values()];
+  const portsByKind = { data: setup.redisPorts, sentinel: setup.sentinelPorts };
+  const isOnPort = (port: number, kinds: readonly Server['kind'][]): boolean =>
+    kinds.some((kind) => [usualPorts[kind], ...portsByKind[kind].values()].includes(port));
+  const expected = services.filter(
+    (service) =>
+      portsOf(service).some(({ port }) => isOnPort(port, ['data', 'sentinel'])) &&
+      // Its pods may be scaled to none, or left out of the run.
+      index.workloads.every(
+        (one) => !selects(service, one) || (hasPods(one) && objects.includes(one)),
+      ),
+  );
+  if (expected.length > 0)
+    recorder.record({
+      kind: 'redis-services',
+      services: expected.map((one) => ({ service: one.metadata.name, place: placeOf(one) })),
+    });
+
+  async function dial(object: KubeObject): Promise<void> {
+    const behind = servers.filter((one) => one.replicas !== 0 && selects(object, one.workload));
+    const [first] = behind;
+    if (!first) return;
+    const ports = clientPorts(object)
+      .filter(
+        ({ port, targetPort }) =>
+          !ofExporters.includes(portNumber(first.workload, targetPort ?? port)),
+      )
+      .map(({ port }) => port);
+    const kinds = behind.map(({ kind }) => kind);
+    const leadsToData =
+      dataPort(
+        object,
+        behind.map(({ workload }) => workload),
+        objects,
+      ) !== null;
+    const groups = [
+      ...(leadsToData && kinds.includes('data') ? [] : [ports]),
+      ...ports.filter((port) => isOnPort(port, kinds)).map((port) => [port]),
+    ];
+    const { name } = object.metadata;
+    for (const some of groups) {
+      const message = await refusalOf(context, { name, ports: some }, { auth: false });
+      if (message === null) continue;
+      recorder.record({
+        kind: 'service-without-listener',
+        service: name,
+        message,
+        place: placeOf(object),
+      });
+      return;
+    }
+  }
+  const dialled = objects.filter(
     (one) => one.kind === 'Service' && !isHeadless(one) && asMap(one.spec).type !== 'ExternalName',
   );
-  await Promise.all(
-    services.map(async (object) => {
-      const selected = servers.filter((one) => selects(object, one));
-      const [workload] = selected.filter(({ spec }) => asMap(spec).replicas !== 0);
-      if (!workload || dataPort(object, selected, objects) !== null) return;
-      const { name } = object.metadata;
-      const ports = clientPorts(object)
-        .filter(
-          ({ port, targetPort }) => !ofExporters.includes(portNumber(workload, targetPort ?? port)),
-        )
-        .map(({ port }) => port);
-      const message = await refusalOf(context, { name, ports }, { auth: false });
-      if (message !== null)
-        context.recorder.record({
-          kind: 'service-without-listener',
-          service: name,
-          message,
-          place: placeOf(object),
-        });
-    }),
-  );
+  await Promise.all(dialled.map(dial));
 }
 
 /** @throws SetupBroken when the Service of the built-in app refuses connections */

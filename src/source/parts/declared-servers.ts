@@ -120,6 +120,7 @@ export function declaredSentinel(
     sentinelContainer(
       podWith(workload, (one) => one === name),
       servicePortsOf(objects, workload),
+      name,
     ) ?? (name === undefined ? null : { name, port: sentinelPort });
   return found && withConfiguredPort(objects, workload, found, 'sentinel');
 }

@@ -72,14 +72,18 @@ function portOf(container: Container): number {
   return named?.containerPort ?? numbers.find((port) => !isBus(port)) ?? redisPort;
 }
 
-/** The container of a pod that runs a Sentinel, with its declared port; null when none does. */
+/**
+ * The container of a pod that runs a Sentinel, with its declared port; null when none does.
+ * @param recognised the container in which the manifests show a Sentinel
+ */
 export function sentinelContainer(
   pod: KubeObject,
   servicePorts: readonly number[] = [],
+  recognised?: string,
 ): { readonly name: string; readonly port: number } | null {
   const containers = mainContainers(pod);
   const found =
-    containers.find(namesSentinel) ??
+    containers.find((one) => one.name === recognised || namesSentinel(one)) ??
     containers.find(
       (one) => containers.length === 1 && !namesServer(one) && hasSentinelPort(one, servicePorts),
     );

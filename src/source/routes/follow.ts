@@ -67,7 +67,7 @@ export function networkOf<S extends Server>(
     const isDangling =
       selected.length === 0 &&
       !hasOperator &&
-      portsOf(service).some(({ port }) => port === redisPort) &&
+      portsOf(service).some(({ port }) => port === redisPort || port === sentinelPort) &&
       servers.some(({ workload }) => index.areNear(service, workload));
     if (behind.length > 0 || isDangling) backends.set(service, { servers: behind, proxy: null });
     else others.set(service, selected);

@@ -38,6 +38,27 @@ export function blockingLookups(index: SourceIndex, workload: KubeObject): KubeO
   return isAllowed ? undefined : policy;
 }
 
+/** The API server's usual ports, apart from that of its Service. */
+const apiServerPorts = [6443, 8443];
+
+/**
+ * A policy that isolates a workload's egress, if no rule may allow those ports. Network plugins apply
+ * policies after the Service's address and port have become the server's, which no selector matches.
+ */
+export function blockingApiServer(
+  index: SourceIndex,
+  workload: KubeObject,
+): KubeObject | undefined {
+  if (podSpecOf(workload).hostNetwork === true) return undefined;
+  const { policy, rules } = isolationsIn(index)(workload).Egress;
+  const isOfServer = (entry: JsonMap) =>
+    apiServerPorts.some((port) => hasPort(entry, { from: workload, to: workload, port }));
+  const isAllowed = rules.some(
+    ({ to, ports }) => allows(to, ({ ipBlock }) => Boolean(ipBlock)) && allows(ports, isOfServer),
+  );
+  return isAllowed ? undefined : policy;
+}
+
 /** Like `blockingPolicy`, but checks only ingress or only egress. */
 export function blockingAt(
   index: SourceIndex,

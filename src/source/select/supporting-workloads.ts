@@ -69,12 +69,34 @@ export function supportingWorkloads(index: SourceIndex, core: Core): readonly Ku
     if (isBatch(workload)) return mayForm(index, workload, core, isNamed);
     if (images.some((image) => otherServerImage.test(image))) return false;
     if (behindPort.has(workload) || (namesOurs && servesAsProxy(index, workload))) return true;
-    const mayLabel = mayWrite(index, workload, ['pods', 'services', 'endpoints', 'endpointslices']);
+    if (namesOurs && maySteerTraffic(index, workload)) return true;
+    const isAboutRedis = namesOurs || redisWord.test(configuration);
     return (
-      mayLabel &&
-      (isNamed || clientProgram.test(script) || (needsLabeller && redisWord.test(configuration)))
+      mayWrite(index, workload, routingResources) &&
+      (isNamed || clientProgram.test(script) || (needsLabeller && isAboutRedis))
     );
   });
+}
+
+/** What decides where a Service leads. */
+export const routingResources: readonly string[] = [
+  'pods',
+  'services',
+  'endpoints',
+  'endpointslices',
+];
+
+/**
+ * Whether the workload was given the right to change Services or pods. Apps that launch pods, and
+ * those that may change anything, have that right for other reasons.
+ */
+export function maySteerTraffic(index: SourceIndex, workload: KubeObject): boolean {
+  const isGiven = rulesOf(index, workload).some(
+    ({ resources, verbs }) =>
+      routingResources.some((one) => asList(resources).includes(one)) &&
+      ['update', 'patch', '*'].some((one) => asList(verbs).includes(one)),
+  );
+  return isGiven && !mayWrite(index, workload, ['pods'], '', ['create']);
 }
 
 /** The names under which these servers are reached. */

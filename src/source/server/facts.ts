@@ -21,7 +21,7 @@ import { probesOf, probeWords } from './probe-facts.ts';
 import { scriptFacts } from './script-facts.ts';
 import { type Server, settingValue } from './server.ts';
 import { fileName, hasShell, passwordFacts, plainWord, startFacts } from './start-facts.ts';
-import { needsSaveFlags, surelyHas } from './version.ts';
+import { isAfterArrivalOf, needsSaveFlags } from './version.ts';
 
 const requiredAntiAffinity = [
   'affinity',
@@ -90,7 +90,7 @@ export function factsOf(
     ),
     mustBeApart: asList(valueAt(container.pod, requiredAntiAffinity)).length > 0,
     probes: probesOf(container),
-    mayPredate62: !surelyHas(server, 'resolve-hostnames'),
+    mayPredate62: !isAfterArrivalOf(server, 'resolve-hostnames'),
     needsSaveFlags: needsSaveFlags(server),
     mayHideLogin: mayHideLogin(server),
     hasOwnLogin: probeWords(container).some((word) => ['--user', '-u', '-s'].includes(word)),

@@ -1,6 +1,17 @@
 /** The version of a server, as far as the name of its image tells it. */
 import { parseImageName } from '../../kube/image-name.ts';
-import { hasTrait, knows, releases, type Trait } from '../../redis/versions.ts';
+import {
+  firstMajors,
+  hasTrait,
+  isBeyondTable,
+  knows,
+  lastMinors,
+  lastSharedFormat,
+  releases,
+  type StoppingDefault,
+  stoppingDefaults,
+  type Trait,
+} from '../../redis/versions.ts';
 import { type Server, settingValue } from './server.ts';
 
 /** A major and a minor version. */
@@ -17,11 +28,6 @@ export interface ImageVersion {
   /** The newest release that the tag can stand for; infinite while the tag still moves. */
   readonly newest: Release;
 }
-
-/** The last minor version of each series of Redis that has ended. */
-const lastMinors: Readonly<Record<number, number>> = { 3: 2, 4: 0, 5: 0, 6: 2, 7: 4 };
-/** A lower number in a tag is the version of somebody's own image. */
-const firstMajors = { redis: 3, valkey: 7 } as const;
 
 /** Null for an image of another name, and for a tag that is no version of the server. */
 export function imageVersionOf({ container }: Server): ImageVersion | null {
@@ -58,8 +64,19 @@ export function isAtLeast([major, minor]: Release, [sinceMajor, sinceMinor]: Rel
   return major === sinceMajor ? minor >= sinceMinor : major > sinceMajor;
 }
 
-/** Whether every release that a pull can give has the trait. Valkey began as Redis 7.2. */
+/** Whether the tag has only ever stood for releases that the table does not cover. */
+export function isUnknownRelease({ family, oldest }: ImageVersion): boolean {
+  return isBeyondTable({ family, version: oldest.join('.') });
+}
+
+/** Whether every release that a pull can give has the trait. */
 export function surelyHas(server: Server, trait: Trait): boolean {
+  const image = imageVersionOf(server);
+  return image !== null && !isUnknownRelease(image) && isAfterArrivalOf(server, trait);
+}
+
+/** Whether no pull can give a release from before the trait. Valkey began as Redis 7.2. */
+export function isAfterArrivalOf(server: Server, trait: Trait): boolean {
   const image = imageVersionOf(server);
   if (image === null) return false;
   const { family, pulled } = image;
@@ -85,24 +102,51 @@ export function takesSnapshots(server: Server): boolean | null {
   return save === '' ? false : /^\d/.test(save ?? '') || null;
 }
 
-/** Valkey left the numbers from 12 to 79 to Redis, and reads none of those. */
-const lastSharedFormat = 11;
+/**
+ * The first of these defaults that stops the server.
+ * @param mayBeSet whether something could set a directive that the manifests hide
+ */
+export function stoppedBy(
+  server: Server,
+  defaults: readonly StoppingDefault[],
+  mayBeSet?: (name: string) => boolean,
+): StoppingDefault | undefined {
+  const has = ([name, value]: StoppingDefault['when']): boolean | null => {
+    const own = settingValue(server, name, '');
+    return own === null ? (mayBeSet?.(name) ?? null) : own.toLowerCase() === value;
+  };
+  return defaults.find(
+    ({ when, cure, optOut }) =>
+      server.kind === 'data' && has(when) && has(cure) === false && has(optOut) === false,
+  );
+}
 
-/** What a later release reads is not known. */
-const firstUnknown = { redis: [8, 9], valkey: [9, 2] } as const;
+/** The default that stops the newest release behind the server's tag. */
+export function stoppingDefaultOf(server: Server): StoppingDefault | undefined {
+  const image = imageVersionOf(server);
+  if (image === null) return undefined;
+  const version = image.newest.filter(Number.isFinite).join('.') || null;
+  return stoppedBy(server, stoppingDefaults({ family: image.family, version }));
+}
 
+/** No release has a lower format than an earlier one, so this is the least for an unknown release. */
 function rdbFormatOf(family: ImageVersion['family'], release: Release): number {
   const known = releases.filter((one) => knows({ family, version: release.join('.') }, one));
   return Math.max(0, ...known.map(({ rdbFormat = 0 }) => rdbFormat));
 }
 
-/** Whether `reader` surely refuses the RDB format that `writer` saves and sends to its replicas. */
-export function refusesDataOf(reader: ImageVersion, writer: ImageVersion): boolean {
-  const isKnown = (release: Release): boolean => !isAtLeast(release, firstUnknown[reader.family]);
+/**
+ * Whether `reader` refuses the RDB format that `writer` saves and sends to its replicas; null when
+ * that depends on a release that the table does not cover.
+ */
+export function refusesDataOf(reader: ImageVersion, writer: ImageVersion): boolean | null {
+  const isSameFamily = reader.family === writer.family;
+  if (!isSameFamily && rdbFormatOf(writer.family, writer.pulled) > lastSharedFormat)
+    return isUnknownRelease(reader) || isUnknownRelease(writer) ? null : true;
   // Within a family, the new tag may only pin the release that a moving tag gave long ago.
-  const isForeign =
-    reader.family !== writer.family && rdbFormatOf(writer.family, writer.pulled) > lastSharedFormat;
-  if (isForeign) return isKnown(reader.pulled);
+  if (isSameFamily && isAtLeast(reader.newest, writer.oldest)) return false;
+  const isKnown = !isUnknownRelease({ ...reader, oldest: reader.newest });
   const written = rdbFormatOf(writer.family, writer.oldest);
-  return isKnown(reader.newest) && written > rdbFormatOf(reader.family, reader.newest);
+  if (isKnown && written > rdbFormatOf(reader.family, reader.newest)) return true;
+  return isUnknownRelease(writer) ? null : false;
 }

@@ -25,13 +25,14 @@ import {
   refuseImageScripts,
   whyNoStandIn,
 } from '../../provider/embedded/image-scripts.ts';
-import { knows, listedUpTo, optionTooNew } from '../../redis/versions.ts';
+import { knownUpTo, knows, optionTooNew, stoppingDefaults } from '../../redis/versions.ts';
 import { operatorsIn } from '../parts/operators.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { awaitedKinds } from '../scheduling/planned-pods.ts';
 import { wouldLeaveOut } from '../select/plan-selection.ts';
-import { serversOf } from '../server/server.ts';
+import { type Server, serversOf } from '../server/server.ts';
 import type { Directive } from '../server/settings.ts';
+import { stoppedBy } from '../server/version.ts';
 import { forEmbedded } from './embedded-images.ts';
 
 /**
@@ -105,10 +106,15 @@ export async function versionObstacle(declared: readonly KubeObject[]): Promise<
   return hiddenRefusal(declared);
 }
 
-/** The first option at which a server's image would exit, while the local server would start. */
+/** The first option or default at which a server's image would exit, while the local server would start. */
 export async function hiddenRefusal(declared: readonly KubeObject[]): Promise<string | null> {
-  for await (const { called, standIn, directives } of localServers(forEmbedded(declared).objects)) {
+  const { objects } = forEmbedded(declared);
+  for await (const { called, standIn, servers, directives } of localServers(objects)) {
     const { named, local } = standIn;
+    const defaults = stoppingDefaults(named, local);
+    const [stop] = servers.flatMap((one) => stoppedBy(one, defaults, optionTest(objects)) ?? []);
+    if (stop)
+      return `${called}, which starts although ${stop.because}. The image's version may exit there; set ${stop.cure.join(' ')} or ${stop.optOut.join(' ')}, pin an earlier version, or run with --provider kind`;
     const option = directives
       .filter(({ isVerbatim }) => isVerbatim)
       .flatMap((directive) => optionTooNew(named, directive) ?? [])
@@ -123,7 +129,7 @@ export async function hiddenRefusal(declared: readonly KubeObject[]): Promise<st
 export async function otherMajorVersion(declared: readonly KubeObject[]): Promise<string | null> {
   // A tag such as `latest` means the newest release.
   const majorOf = ({ family, version }: StandIn['named']) =>
-    `${family} ${Number.parseInt(version ?? listedUpTo[family], 10)}`;
+    `${family} ${Number.parseInt(version ?? knownUpTo[family], 10)}`;
   for await (const { called, standIn } of localServers(forEmbedded(declared).objects)) {
     if (majorOf(standIn.named) !== majorOf(standIn.local)) return called;
   }
@@ -142,6 +148,7 @@ function firstGiven(
 interface LocalServer {
   readonly called: string;
   readonly standIn: StandIn;
+  readonly servers: readonly Server[];
   readonly directives: readonly Directive[];
 }
 
@@ -155,7 +162,7 @@ async function* localServers(objects: readonly KubeObject[]): AsyncIterable<Loca
     if (file === null) continue;
     const { version, standIn } = await askVersion(match, file);
     const directives = servers.flatMap(({ settings }) => settings.directives);
-    yield { called: `${image} is the local ${version}`, standIn, directives };
+    yield { called: `${image} is the local ${version}`, standIn, servers, directives };
   }
 }
 

@@ -1,5 +1,6 @@
 import type { ReplicationViolation } from '../../model/verdict/violation.ts';
 import type { SentinelMaster } from '../../model/view.ts';
+import { knownFlags } from '../../redis/versions.ts';
 import type { CheckViolation } from '../state.ts';
 import type { Expectation } from '../topology.ts';
 import { type ReportedMaster, reportedMasters } from './shards.ts';
@@ -58,7 +59,9 @@ function agreementViolations(
     );
     for (const { label } of unaware) add(label, { kind: 'knows-no-master', sentinel: label, name });
     for (const { label, entry } of all.flatMap(({ by }) => by)) {
-      const failureFlags = entry.flags.filter((flag) => !harmlessFlags.has(flag));
+      const failureFlags = entry.flags.filter(
+        (flag) => knownFlags.has(flag) && !harmlessFlags.has(flag),
+      );
       if (failureFlags.length > 0) {
         add(label, { kind: 'master-flags', sentinel: label, name, flags: failureFlags });
       }

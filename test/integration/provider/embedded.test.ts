@@ -559,3 +559,41 @@ async function exchange(address: { host: string; port: number }, sent: Buffer): 
   await new Promise((resolve) => socket.once('close', resolve));
   return Buffer.concat(chunks);
 }
+
+test.each([
+  ['exits', { command: ['sh', '-c', 'exit 3'] }, 'exited with 3'],
+  ['absent', { command: ['/bin/no-such-exporter'] }, ''],
+  [
+    'unready',
+    { readinessProbe: { tcpSocket: { port: 1 }, periodSeconds: 1, failureThreshold: 1 } },
+    'failed a probe',
+  ],
+  [
+    'unstarted',
+    { startupProbe: { tcpSocket: { port: 1 }, periodSeconds: 1, failureThreshold: 1 } },
+    'failed a probe',
+  ],
+  [
+    'hooked',
+    { lifecycle: { postStart: { exec: { command: ['false'] } } } },
+    'failed its postStart',
+  ],
+])('the pod goes on without the imitated exporter %s, and names it', async (name, given, why) => {
+  await provider.apply(
+    [pod(name, { name, image: 'oliver006/redis_exporter:v1', ...given })],
+    signal,
+  );
+  const line = new RegExp(`^not tested: container ${name}, .*${why}`);
+  await vi.waitUntil(() => provider.environment().fidelity.some((one) => line.test(one)), 60_000);
+  const { containerStatuses } = await statusOf(name, (one) => one.containerStatuses?.[0]?.ready);
+  expect(containerStatuses).toMatchObject([{ restartCount: 0, state: { running: {} } }]);
+});
+
+test('a sidecar that is no imitation is seen to fail', async () => {
+  await provider.apply(
+    [pod('failing', { image: 'busybox', command: ['sh', '-c', 'exit 3'] })],
+    signal,
+  );
+  const status = await statusOf('failing', (one) => one.containerStatuses?.[0]?.restartCount > 0);
+  expect(status.containerStatuses?.[0]?.lastState.terminated.exitCode).toBe(3);
+});

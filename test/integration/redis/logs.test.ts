@@ -92,6 +92,25 @@ describe.each(programs)('%s', (name, program) => {
     expect(fatalRefusal(stdout)?.reason, stdout).toBe('cannot read its data files');
   });
 
+  test('logs no error as a healthy Sentinel', async () => {
+    const [port, watched] = await freePorts(2);
+    const cwd = folderWith(watching(`sentinel monitor main 127.0.0.1 ${watched} 1`));
+    let text = '';
+    const start = async (args, awaited) => {
+      const child = spawn(program, [...args, '--bind', '127.0.0.1'], { ...asUser, cwd });
+      onTestFinished(() => new Promise((resolve) => child.once('close', resolve).kill('SIGKILL')));
+      text = '';
+      child.stdout.on('data', (data) => {
+        text += data;
+      });
+      await vi.waitUntil(() => awaited.test(text), { timeout: 30_000, interval: 20 });
+      child.stdout.removeAllListeners('data');
+    };
+    await start(['--port', String(watched)], /Ready to accept/);
+    await start([...sentinel, '--port', String(port)], /\+monitor .*\n/);
+    expect([repeatedErrors(text), fatalRefusal(text)], text).toEqual([[], null]);
+  });
+
   const formats = name.startsWith('valkey')
     ? [
         ['--log-format', 'json'],

@@ -83,6 +83,31 @@ describe.concurrent('set-ups from the field', () => {
     expect(delay?.fix?.place).toMatchObject({ object: 'StatefulSet kv', line: 24 });
   });
 
+  test('an exporter runs under the path that its image has', async () => {
+    const { environment } = await expectPass(fileOf('exporter-path-missing'), []);
+    expect(environment.fidelity.join()).not.toContain('not tested');
+  });
+
+  test('a line that only the local Sentinel refuses gives no verdict', async () => {
+    await expect(run(fileOf('old-sentinel-line-has-return'), [])).rejects.toThrow(
+      /exit 3: .*host name.*--provider kind/s,
+    );
+  });
+
+  test("the failure quotes the workload that should move the master's Service, whatever its name", {
+    tags: 'nightly',
+  }, async () => {
+    using workspace = openWorkspace();
+    const file = join(workspace.dir, 'manifests.yaml');
+    writeFileSync(
+      file,
+      readFileSync(fileOf('service-mover'), 'utf8').replace('redis-pointer', 'pointer'),
+    );
+    const { exitCode, output } = await run(file, [held], '--only-redis');
+    expect(exitCode, output).toBe(1);
+    expect(output).toContain('could not point store-master');
+  });
+
   /** The case sentinel-in-server-container after an edit. */
   function sharedContainer({ dir }: Workspace, from: string, to: string): string {
     const file = join(dir, 'manifests.yaml');

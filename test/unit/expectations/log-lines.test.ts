@@ -67,6 +67,26 @@ describe('why a sync failed', () => {
     expect(texts(syncLines(start + attempt.repeat(30)))).toEqual([line.slice(2)]);
   });
 
+  const attempts = (...ends: string[]) =>
+    redis(...ends.flatMap((end) => ['* Connecting to MASTER 10.0.0.1:6379', end])).replaceAll(
+      '1:M',
+      '1:S',
+    );
+  const denied = '# Unable to AUTH to MASTER: -WRONGPASS invalid username-password pair';
+  const tooNew = "# Can't handle RDB format version 14";
+
+  test.each([
+    ['another failure', [denied, tooNew], [tooNew]],
+    [
+      'an attempt that is under way',
+      [tooNew, denied, '* MASTER <-> REPLICA sync started'],
+      [denied],
+    ],
+    ['a success', [denied, '* MASTER <-> REPLICA sync: Finished with success'], []],
+  ])("only a replica's latest outcome counts, before %s", (_, ends, expected) => {
+    expect(texts(syncLines(attempts(...ends)))).toEqual(expected.map((line) => line.slice(2)));
+  });
+
   test('a healthy sync and an election give no line', () => {
     const log = redis(
       '* MASTER <-> REPLICA sync started',

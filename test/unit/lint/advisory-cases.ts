@@ -1,4 +1,5 @@
 /** Inputs for the advisory rules. */
+import { account } from '../source/select/objects.ts';
 import type { Parts } from './build.ts';
 
 const object = (apiVersion: string, kind: string, name: string, spec: object) => ({
@@ -50,7 +51,36 @@ const alias = (name: string): Parts => ({
   pod: { hostAliases: [{ ip: '10.0.0.1', hostnames: [name] }] },
 });
 
+const labelling = (egress: object[], verbs = ['patch'], ...others: object[]): Parts => ({
+  pod: { serviceAccountName: 'own' },
+  others: [
+    ...account('own', { resources: ['pods'], verbs }),
+    object('networking.k8s.io/v1', 'NetworkPolicy', 'out', {
+      podSelector: {},
+      policyTypes: ['Egress'],
+      egress,
+    }),
+    ...others,
+  ],
+});
+const toPort = (port: number, to?: object[]) => ({ ports: [{ port }], to });
+
 export const advisoryCases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
+  'policy-may-block-api-server': {
+    wrong: [
+      labelling([toPort(443)]),
+      labelling([], ['list']),
+      labelling([toPort(6443, [{ namespaceSelector: {} }])]),
+    ],
+    right: [
+      labelling([toPort(6443)]),
+      labelling([{ to: [{ ipBlock: { cidr: '10.0.0.0/8' } }] }]),
+      labelling([{}]),
+      labelling([toPort(443)], ['use']),
+      labelling([], ['patch'], object('cilium.io/v2', 'CiliumNetworkPolicy', 'api', {})),
+      { ...labelling([toPort(443)]), pod: {} },
+    ],
+  },
   'no-memory-request': {
     wrong: [
       {},

@@ -144,6 +144,28 @@ export const defectCases: Readonly<Record<string, { wrong: Parts[]; right: Parts
       { conf: ['apendonly yes'] },
     ],
   },
+  'default-stops-server': {
+    wrong: ['redis:8.12', 'redis:8', 'redis', 'redis:99.0'].map((name) => ({
+      conf: ['cluster-enabled yes'],
+      ...image(name),
+    })),
+    right: [
+      ...['redis:8.10', 'redis:7', 'valkey/valkey'].map((name) => ({
+        conf: ['cluster-enabled yes'],
+        ...image(name),
+      })),
+      ...['tls-cluster yes', 'cluster-bus-port-protected-mode no'].map((line) => ({
+        conf: ['cluster-enabled yes', line],
+        ...image('redis:8.12'),
+      })),
+      image('redis:8.12'),
+      {
+        conf: ['cluster-enabled yes'],
+        script: ['exec redis-server /conf/redis.conf $(cat /data/flags)'],
+        ...image('redis:8.12'),
+      },
+    ],
+  },
   'comment-after-directive': {
     wrong: [
       { conf: ['appendonly yes # keep the data', 'maxmemory 1gb #half'] },

@@ -40,6 +40,13 @@ const cases: Readonly<Record<string, { wrong: Change[]; right: Change[] }>> = {
       images('redis:7-alpine', 'valkey/valkey:8'),
       images('redis:8.0', 'valkey/valkey:latest'),
       images('redis:8.6', 'redis:8.4'),
+      images('redis:8.10', 'redis:8.8'),
+      images('redis:8.12', 'redis:8.10'),
+      images('valkey/valkey:9.2', 'valkey/valkey:9.1'),
+      images('redis:8.98', 'redis:8.12'),
+      images('redis:8.98', 'redis:8.96'),
+      images('redis:99', 'redis:8'),
+      images('redis:8.0', 'valkey/valkey:99.0'),
       images('redis:7.4', 'valkey/valkey:9.0'),
       images('valkey/valkey:9.0', 'redis:8.8'),
       images('valkey/valkey:9.0', 'valkey/valkey:8'),
@@ -54,6 +61,11 @@ const cases: Readonly<Record<string, { wrong: Change[]; right: Change[] }>> = {
       images('redis:7', 'redis:7.0'),
       images('redis:8.8', 'redis:8'),
       images('redis:8.8', 'redis:latest'),
+      images('redis:8.12', 'redis:8.98'),
+      images('redis:8.98.2', 'redis:8.98.1'),
+      images('redis:8.98', 'redis:8'),
+      images('redis:7.2', 'valkey/valkey:99.0'),
+      images('redis:8.98', 'redis:8.12', noClaim),
       images('redis:7.4', 'redis:7.0', noClaim),
       images('redis:7.4', 'redis:7.0', { conf: ['save ""'] }),
       images('redis:7.4', 'redis:7.0', { conf: ['appendonly yes', 'aof-use-rdb-preamble no'] }),
@@ -167,6 +179,12 @@ test('an older server is an error only where it surely finds the newer files', (
   const severity = (parts: Parts) =>
     found(images('redis:7.4', 'redis:7.0', parts), 'older-server-on-newer-data')[0]?.severity;
   expect([severity({}), severity(hidden)]).toEqual(['error', 'warning']);
+});
+
+test('a rollback from an unknown release is an error that says what is not known', () => {
+  const [finding] = found(images('redis:8.98', 'redis:8.12'), 'older-server-on-newer-data');
+  expect(finding.severity).toBe('error');
+  expect(finding.message).toMatch(/may not read .* does not know Redis 8\.98/);
 });
 
 test('an older server that must sync from the old master is an error, also with hidden settings', () => {

@@ -667,3 +667,18 @@ describe('the annotation', () => {
     );
   });
 });
+
+test.each([
+  ['redis:8.12', 'error', 0],
+  ['redis:8', 'warning', 0],
+  ['redis:99.0', 'warning', 1],
+])('the protected bus of %s gives the severity %s, and %i notes', (image, severity, count) => {
+  const { findings, notes = [] } = lintObjects(
+    objectsWith({ ...cluster(), container: { image } }),
+    { runCommand: 'run' },
+  );
+  expect(findings.find(({ id }) => id === 'default-stops-server')?.severity).toBe(severity);
+  expect(notes.filter((one) => one.includes('the last release that this tool knows'))).toHaveLength(
+    count,
+  );
+});

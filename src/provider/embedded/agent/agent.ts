@@ -101,6 +101,7 @@ async function startNode(options: AgentOptions): Promise<CallHandlers> {
         kind: 'fatal',
         reason: `the embedded provider could not ${step}, so it cannot test this set-up (${describeError(error)}); run with --provider kind`,
       }),
+    notTested: (line) => tell({ kind: 'not-tested', line }),
     log: (line) => tell({ kind: 'log', line }),
   };
   const kubelet = new Kubelet(node);

@@ -11,7 +11,10 @@ import { markedPart, selects } from '../../../source/parts/redis-service.ts';
 import { redisPort, sentinelPort } from '../../../source/parts/server-container.ts';
 import { routingAround } from '../../../source/routes/routing.ts';
 import { groupOf, isBatch } from '../../../source/select/object-facts.ts';
-import { supportingWorkloads } from '../../../source/select/supporting-workloads.ts';
+import {
+  maySteerTraffic,
+  supportingWorkloads,
+} from '../../../source/select/supporting-workloads.ts';
 import type { Setup } from '../../../source/setup.ts';
 import { type DescribedRollout, nameOf, objectsAfter } from '../../../source/upgrade/rollout.ts';
 
@@ -52,6 +55,7 @@ function declarationsOf(deployed: Deployed): readonly Declaration[] {
   const known = new Set(deployed.objects.map(nameOf));
   const objects = [...deployed.objects, ...before.filter((one) => !known.has(nameOf(one)))];
   const index = indexSource(withOnlyOperatorRoles(objects), () => null);
+  const withAllRoles = indexSource(objects, () => null);
   const servers = index.workloads.filter((one) => /^(redis|sentinel)$/.test(markedPart(one) ?? ''));
   const others = index.workloads.filter((one) => (markedPart(one) ?? 'other') === 'other');
   const neighbours = neighboursOf(objects, servers);
@@ -71,12 +75,14 @@ function declarationsOf(deployed: Deployed): readonly Declaration[] {
     );
     const isApp =
       client?.role === 'app' && routes.some(({ isCertain, unknown }) => isCertain && !unknown);
+    const steers = used !== undefined && maySteerTraffic(withAllRoles, object);
     const supports = supporting.includes(object) && !isApp;
     const isPart = supports || neighbours.includes(object) || runsOnlyExporter(object);
     const workload: DeclaredWorkload = {
       name: `${object.kind}/${object.metadata.name}`,
       names: used ? `Service ${used.metadata.name}` : null,
       ...(isPart && { supportsRedis: true }),
+      ...(steers && { steersTraffic: true }),
       ...(replaced.includes(nameOf(object)) && { upgraded: true }),
       place: placeOf(before.find((one) => nameOf(one) === nameOf(object)) ?? object),
     };

@@ -18,7 +18,8 @@ import {
   type StandIn,
   youngerCommands,
 } from '../../../../src/provider/embedded/agent/image/refusals.ts';
-import { localCli } from '../../../../src/provider/embedded/agent/image/stand-ins.ts';
+import { localCli, localServer } from '../../../../src/provider/embedded/agent/image/stand-ins.ts';
+import { youngerOptions } from '../../../../src/provider/embedded/agent/image/younger-options.ts';
 import { refuseImageScripts } from '../../../../src/provider/embedded/image-scripts.ts';
 import { withStandInNotices } from '../../../../src/provider/embedded/stand-in-notices.ts';
 import type { Provider } from '../../../../src/provider/provider.ts';
@@ -106,6 +107,15 @@ describe('a server that does not start', () => {
     ['redis:6.2', log('gopher-enabled no'), 'gap'],
     ['redis:6.2', log('apendonly no'), 'judged'],
     ['redis:5.0', log('apendonly no'), 'undecided'],
+    ['redis:8.8.3', log('cluster-bus-port-protected-mode no'), 'undecided'],
+    ['redis:6.2', '*** FATAL CONFIG FILE ERROR ***\nwords of a later version\n', 'undecided'],
+    ['redis:7.0', '*** FATAL CONFIG FILE ERROR ***\nwords of a later version\n', 'judged'],
+    [
+      'redis:6.2',
+      '*** FATAL CONFIG FILE ERROR ***\nReading the configuration file, at line 3\n',
+      'judged',
+    ],
+    ['redis:6.0', log('sentinel monitor m kv\r 6379 2', "Can't resolve instance hostname."), 'gap'],
     ['redis:8.4', log('repl-diskless-load flushdb', 'argument(s) must be one of'), 'undecided'],
     ['valkey:9.1', log('shutdown-on-sigint save safe', 'argument(s) must be one of'), 'gap'],
     ['redis:7.2', log('rename-command WAITAOF ""', 'No such command in rename-command'), 'gap'],
@@ -293,4 +303,24 @@ test('a stand-in is named once, when its image is applied', async () => {
   expect(said).toEqual([
     'Redis 7.0.15 runs in place of redis:8.0; --provider kind runs the image itself',
   ]);
+});
+
+test('a local server of an unknown release may have dropped an option that the image has', () => {
+  const refusal = { kind: 'option', name: 'made-up' };
+  expect(outcome(standIn('redis:7.2', '8.8.0'), refusal)).toBe('judged');
+  expect(outcome(standIn('redis:7.2', '99.0.0'), refusal)).toBe('undecided');
+});
+
+test.each([
+  ['redis:7.2', '8.12.0', true],
+  ['redis:8.12', '8.12.0', false],
+  ['redis:7.2', '8.8.0', false],
+])('for %s, a local %s starts without its protected bus: %s', (image, version, optsOut) => {
+  const { named, local } = standIn(image, version);
+  const script = localServer('echo', youngerOptions(named, local));
+  const { stdout } = spawnSync('sh', ['-c', script, 'sh', '--cluster-enabled', 'yes'], {
+    encoding: 'utf8',
+  });
+  expect(stdout).toContain('--cluster-enabled yes');
+  expect(stdout.includes('--cluster-bus-port-protected-mode no')).toBe(optsOut);
 });

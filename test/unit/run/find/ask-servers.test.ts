@@ -1,15 +1,17 @@
 import { describe, expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../src/model/errors.ts';
+import { workloadOf } from '../../../../src/model/kube/pod.ts';
 import type { AskReply } from '../../../../src/pod/observer/observer-protocol.ts';
 import type { ObservedContext } from '../../../../src/run/context.ts';
 import {
+  answersAs,
   forwardingPods,
-  isDataServer,
   localAddressOf,
   probeOtherPorts,
 } from '../../../../src/run/find/ask-servers.ts';
 import { podState } from '../../checker/script-cluster.ts';
 import { ipOf } from '../../checker/script-plan.ts';
+import { workload } from '../../source/select/objects.ts';
 
 /** A server's port is found by its replies, and a proxy is not taken for a server. */
 const said = (reply: string): AskReply => ({ ok: true, reply });
@@ -23,10 +25,11 @@ test.each<[string, AskReply, boolean]>([
   ['Redis, Valkey', info, true],
   ['one that wants a login', refused('NOAUTH'), true],
   ['a Sentinel', said('redis_version:8.0.2\r\nredis_mode:sentinel\r\n'), false],
+  ["Valkey's Sentinel", said('redis_version:7.2.4\r\nserver_mode:sentinel\r\n'), false],
   ['a closed port', refused('ECONNREFUSED'), false],
   ['a page', refused('unknown'), false],
 ])('%s is a data server: %s', (_, answer, is) => {
-  expect(isDataServer(answer)).toBe(is);
+  expect(answersAs('data', answer)).toBe(is);
 });
 
 describe('a server that refuses connections on the expected port', () => {
@@ -41,19 +44,29 @@ describe('a server that refuses connections on the expected port', () => {
     waitedMs: number,
     cat = true,
     others: readonly object[] = [],
+    declared: readonly number[] = [],
+    kind = 'data',
   ) {
     let us = 0;
     const pod = podState(0, ipOf(0));
     const redisPorts = new Map([['redis', 6379]]);
     const address = `${ipOf(0)}:6379`;
     const view = { uid: pod.uid, address, status: 'unreachable', error: 'ECONNREFUSED' };
+    const sentinelPorts = new Map([[kind === 'data' ? 's' : 'redis', 26_379]]);
+    const ofSentinel = { ...view, uid: `${pod.uid}/redis`, address: `${ipOf(0)}:26379` };
+    const container = {
+      name: 'redis',
+      ports: declared.map((containerPort) => ({ containerPort })),
+    };
+    const objects = [workload('StatefulSet', workloadOf(pod), { container })];
     const context = {
       clock: { nowUs: () => us },
-      setup: { redisPorts, sentinelPorts: new Map([['s', 26_379]]) },
+      setup: { objects, redisPorts, sentinelPorts },
       recorder: {
         record: () => {},
         world: {
           pods: new Map([[pod.uid, { pod, part: 'redis' }]]),
+          sentinels: new Map([[ofSentinel.uid, ofSentinel]]),
           views: new Map<unknown, object>([
             [pod.uid, view],
             ...others.map((one) => [one, one] as const),
@@ -76,8 +89,20 @@ describe('a server that refuses connections on the expected port', () => {
     await probe();
     us = waitedMs * 1000;
     await probe();
-    return redisPorts;
+    return kind === 'data' ? redisPorts : sentinelPorts;
   }
+  test('is asked on the ports that its container declares, where its sockets cannot be read', async () => {
+    const ports = await portsAfter(new Map([[6371, info]]), 3500, false, [], [9121, 6371]);
+    expect([...ports.values()]).toEqual([6379, 6371]);
+  });
+  test('is found on another port if it is a Sentinel too', async () => {
+    const answers = new Map([
+      [5000, said('redis_version:8.0.2\r\nredis_mode:sentinel\r\n')],
+      [5001, info],
+    ]);
+    const ports = await portsAfter(answers, 3500, true, [], [], 'sentinel');
+    expect([...ports.values()]).toEqual([26_379, 5000]);
+  });
   test('sets the port for its whole workload, unless another pod answers on the expected one', async () => {
     const answers = new Map([[7001, info]]);
     const { name } = podState(0, ipOf(0));

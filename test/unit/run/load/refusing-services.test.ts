@@ -7,7 +7,8 @@ import {
   throwIfClientsRefused,
   throwIfLoadRefused,
 } from '../../../../src/run/load/refusing-services.ts';
-import { at, runIndexOf } from '../../checker/small-index.ts';
+import { emptyWorld } from '../../../../src/topology/state.ts';
+import { at, indexedFault, runIndexOf } from '../../checker/small-index.ts';
 
 const workload = (kind: string, name: string, container: object, labels = {}) => ({
   apiVersion: 'apps/v1',
@@ -133,7 +134,8 @@ test('closed connections show a fault only in a proxy, because a server may want
 
 test.each([
   ['refuses on every port', dead, true],
-  ['answers on one port', { 'front:6379': 'ECONNREFUSED' }, false],
+  ["refuses only on Redis's port", { 'front:6379': 'ECONNREFUSED' }, true],
+  ['refuses only on another port', { 'front:6380': 'ECONNREFUSED' }, false],
   ['refuses like its server', { ...dead, '10.0.0.1:6379': 'ECONNREFUSED' }, false],
 ])('the warning for an unused Service that %s', async (_, errors, warns) => {
   const { context, events } = asked(errors, 'elsewhere');
@@ -147,4 +149,27 @@ test.each([
   );
   const warning = warnings.find(({ id }) => id === 'service-without-listener');
   expect(warning?.fix.place?.object).toBe(warns ? 'Service front' : undefined);
+});
+
+test.each([
+  ['selects no pod', { app: 'typo' }, [], 'elsewhere', ['service-without-endpoint']],
+  [
+    'waits for a label in vain',
+    { app: 'kv', role: 'master' },
+    [],
+    'elsewhere',
+    ['service-without-endpoint'],
+  ],
+  ['has an endpoint', { app: 'kv' }, ['10.0.0.1'], 'elsewhere', []],
+  ['selects an app', { app: 'shop' }, [], 'elsewhere', []],
+])('the warning for a Service without a client that %s', async (_, selector, ips, host, ids) => {
+  const { context, events } = asked({}, host, ips, selector);
+  await recordDeadServices(context);
+  const before = { ...emptyWorld, endpoints: new Map([['front', ips]]) };
+  const run = {
+    ...runIndexOf(events.map((one) => at(0, one))),
+    faults: [indexedFault({ before })],
+  };
+  const found = warningsOf(run, []).map(({ id }) => id);
+  expect(found.filter((id) => id.includes('service'))).toEqual(ids);
 });

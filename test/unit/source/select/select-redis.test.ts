@@ -260,7 +260,6 @@ describe('workloads beside the servers', () => {
       [...redis, service('writer', 6379, { app: 'store', role: 'master' }), labeller, ...rights],
       [workload('Deployment', 'controller', { pod })],
     );
-    expectSplit(redis, [labeller, ...rights]);
   });
 
   test('a selector leaves out the other servers with their Jobs and Services', () => {
@@ -366,4 +365,17 @@ test('a server that is too broken to recognise stays, so that validation reports
 
 test('nothing is kept of a source without Redis', () => {
   expectSplit([], [...shop, policy('deny', {})]);
+});
+
+test.each([
+  ['may patch Services and names the servers', ['services'], ['patch'], 'store', true],
+  ['may patch pods and names the servers', ['pods'], ['get', 'patch'], 'store', true],
+  ['names something else', ['services'], ['patch'], 'shop', false],
+  ['launches pods', ['pods'], ['create', 'patch'], 'store', false],
+  ['may only read', ['services'], ['get'], 'store', false],
+])('a workload of any name that %s is kept: $4', (_, resources, verbs, host, isKept) => {
+  const container = { env: [{ name: 'TARGET', value: host }] };
+  const mover = workload('Deployment', 'mover', { container, pod: { serviceAccountName: 'own' } });
+  const { kept } = selectRedis([...redis, ...shop, ...account('own', { resources, verbs }), mover]);
+  expect(namesOf(kept).includes('Deployment/mover')).toBe(isKept);
 });

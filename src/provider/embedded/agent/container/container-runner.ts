@@ -18,6 +18,8 @@ import { attempt } from './probe-attempt.ts';
 import { RestartBackoff } from './restart-backoff.ts';
 
 const hookTimeoutMs = 24 * 3_600_000;
+const foreverMs = 2 ** 31 - 1;
+const killedCode = 137;
 
 interface RunnerOptions {
   readonly node: NodeContext;
@@ -162,10 +164,13 @@ export class ContainerRunner {
       if (!instance) return null;
       this.#instance = instance;
       begun();
-      void this.#afterStart(instance);
+      void this.#afterStart(instance, image);
       const exitCode = await instance.process.exited;
       this.#instance = null;
       this.#probes?.stop();
+      // Only a fault sends SIGKILL, and it waits for the restart.
+      if (exitCode !== killedCode && this.#leavesOut(image, `exited with ${exitCode}`))
+        return await this.#idle(startedAt);
       if (exitCode > 0 && exitCode < 128)
         image.inspect(this.#log?.tail ?? '', container.volumeMounts ?? []);
       this.#record.terminated(exitCode, startedAt, node.store.now());
@@ -175,12 +180,38 @@ export class ContainerRunner {
       const message = error instanceof Error ? error.message : String(error);
       if (!(error instanceof StartError) && !this.#stopping.signal.aborted)
         fail(`start container ${this.status.name} of pod ${pod.metadata.name}`, error);
+      begun();
+      if (this.#leavesOut(image, 'did not start')) return await this.#idle(startedAt);
       recordEvent(store, pod, 'Warning', 'Failed', `Error: ${message}`);
       this.#record.terminated(128, startedAt, node.store.now(), { reason: 'StartError', message });
       return 128;
     } finally {
       begun();
     }
+  }
+
+  /**
+   * Whether the pod goes on without this container, which then counts as running and ready. A gap in
+   * our imitation of its program must not fail the set-up.
+   */
+  #leavesOut({ isImitation }: Image, what: string): boolean {
+    const { node, container, restart } = this.#options;
+    if (!isImitation || restart !== 'Always' || this.#stopping.signal.aborted) return false;
+    this.#probes?.stop();
+    node.notTested(
+      `container ${container.name}, because embedded's stand-in for ${container.image} ${what}; the provider kind runs the real one`,
+    );
+    const state = { running: this.status.state.running ?? { startedAt: node.store.now() } };
+    this.#record.set({ state, started: true, ready: true });
+    this.#firstStarted();
+    return true;
+  }
+
+  /** Stands for a container that is left out, until its pod stops. */
+  async #idle(startedAt: string): Promise<number> {
+    await pause(foreverMs, this.#stopping.signal);
+    this.#record.terminated(0, startedAt, this.#options.node.store.now());
+    return 0;
   }
 
   /** Tries until the container can be configured; null when the pod stops first. */
@@ -224,7 +255,7 @@ export class ContainerRunner {
   }
 
   /** Runs the postStart hook; then the container counts as running and its probes begin. */
-  async #afterStart(instance: Instance): Promise<void> {
+  async #afterStart(instance: Instance, image: Image): Promise<void> {
     const { node, pod, container } = this.#options;
     const startedAt = node.store.now();
     const containerStartMs = performance.now();
@@ -235,6 +266,7 @@ export class ContainerRunner {
       const outcome = await this.#attempt(hook, hookTimeoutMs, ended.signal);
       if (this.#instance !== instance) return;
       if (!outcome.ok) {
+        if (this.#leavesOut(image, 'failed its postStart hook')) return;
         const message = `PostStartHook failed: ${outcome.message}`;
         recordEvent(node.store, pod, 'Warning', 'FailedPostStartHook', message);
         await this.#end(instance, AbortSignal.timeout(this.#graceMs(undefined)));
@@ -253,9 +285,11 @@ export class ContainerRunner {
       containerStartMs,
       attempt: (probe, timeoutMs, signal) => attempt({ pod, exec }, probe, timeoutMs, signal),
       onStarted: () => this.#record.set({ started: true }),
-      onReady: (ready) => this.#record.set({ ready }),
+      onReady: (ready) => {
+        if (ready || !this.#leavesOut(image, 'failed a probe')) this.#record.set({ ready });
+      },
       onDead: (probe) => {
-        if (this.#stopping.signal.aborted) return;
+        if (this.#stopping.signal.aborted || this.#leavesOut(image, 'failed a probe')) return;
         this.#isProbeKill = true;
         this.#probes?.terminating();
         const graceMs = this.#graceMs(probe.terminationGracePeriodSeconds);
@@ -316,7 +350,7 @@ export class ContainerRunner {
       }
     }
     // The programs on this machine do not change during a run.
-    await pause(2 ** 31 - 1, this.#stopping.signal);
+    await pause(foreverMs, this.#stopping.signal);
     return null;
   }
 

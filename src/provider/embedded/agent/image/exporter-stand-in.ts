@@ -53,3 +53,11 @@ PORT=\${listen##*:}
 export REDIS_HOST REDIS_PORT REDIS_USERNAME REDIS_PASSWORD PORT REFUSED_INPUT
 exec node ${program} exporter
 `;
+
+/** Where the images of oliver006 and of Bitnami have the program. */
+export const exporterFiles: Readonly<Record<string, string>> = Object.fromEntries(
+  ['/redis_exporter', '/opt/bitnami/redis-exporter/bin/redis_exporter'].map((path) => [
+    path,
+    '#!/bin/sh\nexec /usr/local/bin/redis_exporter "$@"\n',
+  ]),
+);

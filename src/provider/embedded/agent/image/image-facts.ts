@@ -1,4 +1,4 @@
-import { isBefore, type ServerVersion } from '../../../../redis/versions.ts';
+import { imageChanges, isBefore, type ServerVersion } from '../../../../redis/versions.ts';
 import type { ImageBase, Match } from './image-match.ts';
 
 /**
@@ -14,25 +14,12 @@ export interface ImageFacts {
   readonly ownedFolders: Readonly<Record<string, number>>;
 }
 
-/**
- * The first version of each series with a change; later series have the change too. Valkey
- * publishes its current tags again when a Dockerfile changes, so these are the versions that were
- * current at its pull requests 84 and 162 (valkey-io/valkey-container).
- */
-const changes = {
-  redis: { volumeRemoved: ['8.6.0'], initAdded: [] },
-  valkey: {
-    volumeRemoved: ['7.2.10', '8.0.4', '8.1.3'],
-    initAdded: ['7.2.14', '8.0.11', '8.1.10', '9.0.6', '9.1.2'],
-  },
-} as const;
-
 /** Older Valkey images may be stricter, but when that changed is unknown. */
 const ownedFolders = { redis: { data: 0o755 }, valkey: { data: 0o1777, 'run/valkey': 0o1777 } };
 
 /** A tag such as `8.1`, `8` or `latest` stands for the newest version that fits it. */
 export function imageFacts({ family, version }: ServerVersion): ImageFacts {
-  const { volumeRemoved, initAdded } = changes[family];
+  const { volumeRemoved, initAdded } = imageChanges[family];
   return {
     hasDataVolume: !hasChange(version, volumeRemoved),
     hasInit: hasChange(version, initAdded),

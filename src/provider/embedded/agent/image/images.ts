@@ -8,6 +8,7 @@ import { folders, mountAll } from '../kubelet/node-files.ts';
 import { bitnamiFiles, missingInLog, needsImageText } from './bitnami.ts';
 import { featureMissingIn, lacksPipefail } from './build-features.ts';
 import { failurePipe, toolFailures } from './busybox.ts';
+import { exporterFiles } from './exporter-stand-in.ts';
 import { type Account, accountsOf, type ImageFacts } from './image-facts.ts';
 import { type ImageBase, type Match, matchImage, whyUnknown } from './image-match.ts';
 import { launcherScript } from './launcher.ts';
@@ -32,7 +33,7 @@ export interface Image {
   readonly stopSignal: NodeJS.Signals;
   /** The folder that becomes /usr/local in the container. */
   readonly localFolder: string;
-  /** The texts of further files, by their path in the container. */
+  /** The texts of further scripts, by their path in the container. */
   readonly files?: Readonly<Record<string, string>>;
   /**
    * The folders of a program that was given by its path, each mounted at that same path.
@@ -44,6 +45,8 @@ export interface Image {
    */
   readonly younger: YoungerOptions | null;
   readonly base: ImageBase | null;
+  /** Its program is our own imitation, so how it ends says nothing about the set-up. */
+  readonly isImitation?: boolean;
   /** Set for a server that is not, or may not be, of the image's version, or lacks its modules. */
   readonly standIn?: {
     /** `Redis 7.0.15 runs in place of redis:8.0`. */
@@ -141,6 +144,7 @@ export class ImageStore {
       ownFolders: match.program === null ? [] : foldersOf(match.program),
       younger: programs.younger,
       base: baseOf(match),
+      ...(match.family === 'exporter' && { isImitation: true, files: exporterFiles }),
       ...(standIn && {
         standIn: {
           text: `${version} runs in place of ${standIn.chosen ? `${mappedImageText} ${reference}` : reference}`,

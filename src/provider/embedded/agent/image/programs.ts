@@ -216,7 +216,12 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
   // A program that the user names may be a script, which is not run on the host to try an option.
   const unbuilt = standIn.chosen ? [] : await unbuiltOptions(server);
   const ofVersion = youngerOptions(standIn.named, standIn.local);
-  const younger = { ...ofVersion, leftOut: [...ofVersion.leftOut, ...unbuilt], unbuilt };
+  const younger = {
+    ...ofVersion,
+    leftOut: [...ofVersion.leftOut, ...unbuilt],
+    unbuilt,
+    ...(standIn.chosen && { optOuts: [] }),
+  };
   const help = cli && isAnotherVersion(standIn) ? await helpOf(cli) : null;
   const files: Record<string, { file: string; script?: string }> = {};
   const trial = (name: string) => {

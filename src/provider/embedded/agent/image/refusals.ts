@@ -1,9 +1,11 @@
 import { modulesFolder, ofModule } from '../../../../expectations/image-modules.ts';
 import { unresolvedDirectives } from '../../../../expectations/log-lines.ts';
 import {
+  backportedOptions,
   directiveTable,
   hasTrait,
   isBefore,
+  isBeyondTable,
   knows,
   type Listed,
   listedFrom,
@@ -29,9 +31,10 @@ export interface StandIn {
 export interface Refusal {
   /**
    * `choice` is a word that a known option does not offer, and `value` any other value of one.
-   * `ignored` is an unknown option of a Sentinel, and `form` a line that only older versions take.
+   * `ignored` is an unknown option of a Sentinel, `form` a line that only older versions take, and
+   * `unparsed` a refusal in words that we cannot read.
    */
-  readonly kind: Listed | 'choice' | 'value' | 'ignored' | 'form';
+  readonly kind: Listed | 'choice' | 'value' | 'ignored' | 'form' | 'unparsed';
   readonly name: string;
 }
 
@@ -135,8 +138,15 @@ export function refusalInLog(standIn: StandIn, log: string): Refusal | null {
     .replace('|', ' ');
   if (rule !== undefined) return { kind: 'command', name: rule };
   if (/because of ACL errors: .*Syntax error/.test(log)) return { kind: 'value', name: 'aclfile' };
-  const [, line, reason = ''] = /FATAL CONFIG FILE ERROR[^>]*>>> '(.*)'\r?\n(.+)/.exec(log) ?? [];
+  const [, line, reason = ''] =
+    /FATAL CONFIG FILE ERROR[^>]*>>> '([^\n]*)'\r?\n(.+)/.exec(log) ?? [];
   if (line !== undefined) return refusedOption(standIn, line, reason);
+  // The log is read as it grows, so the block may not have reached its reason yet.
+  const other =
+    /FATAL CONFIG FILE ERROR.*\n(?:Reading .*\n)?(?:>>> [^\n]*\n)?(?!Reading |>>> )(.+)/.exec(
+      log,
+    )?.[1];
+  if (other !== undefined && !ofEveryVersion.test(other)) return { kind: 'unparsed', name: '' };
   const all = unresolvedDirectives(log).flatMap(
     (directive) => refusedOption(standIn, directive, 'Bad directive') ?? [],
   );
@@ -172,12 +182,13 @@ function namedHas(standIn: StandIn, { kind, name }: Refusal): 'yes' | 'no' | 'un
   const { named, local, chosen } = standIn;
   if (kind === 'ignored' || kind === 'form') return 'yes';
   if (kind === 'option' && tableHas(named, name) && tableHas(local, name) === false) return 'yes';
-  const isListed = kind !== 'choice' && kind !== 'value';
+  const isListed = kind !== 'choice' && kind !== 'value' && kind !== 'unparsed';
   const others = isListed ? younger(standIn, kind) : [];
   const known = kind === 'command' ? youngerCommands(standIn) : others;
   if (known.includes(name)) return 'yes';
   if (chosen || !isAnotherVersion(standIn)) return 'no';
-  if (named.version === null || kind === 'value') return 'unknown';
+  if (named.version === null || kind === 'value' || kind === 'unparsed') return 'unknown';
+  if (isBeyondTable(local) || backportedOptions.includes(name)) return 'unknown';
   const isOlder = named.family === local.family && !isBefore(local.version ?? '0', named.version);
   if (isBefore(named.version, '7.0') && name === removedOption) return 'yes';
   if (isBefore(named.version, listedFrom)) return 'unknown';
@@ -188,7 +199,7 @@ function namedHas(standIn: StandIn, { kind, name }: Refusal): 'yes' | 'no' | 'un
   return isBefore(listedUpTo[named.family], newest) ? 'unknown' : 'no';
 }
 
-const kindNames: Readonly<Record<Exclude<Refusal['kind'], 'form'>, string>> = {
+const kindNames: Readonly<Record<Exclude<Refusal['kind'], 'form' | 'unparsed'>, string>> = {
   flag: 'the redis-cli option',
   command: 'the command',
   option: 'the option',
@@ -210,6 +221,10 @@ export function refusalMessage(
 ): string | null {
   if (refusal.kind === 'form')
     return `${description}, which exits at ${refusal.name}. The image's version accepts that line, so the run gives no verdict; run with --provider kind`;
+  if (refusal.kind === 'unparsed') {
+    if (namedHas(standIn, refusal) === 'no') return null;
+    return `${description}, which refuses its configuration. The tool cannot tell whether the image's version would too; run with --provider kind`;
+  }
   if (refusal === imageModules) {
     if (!lacksModules(standIn)) return null;
     return `${description}, without the image's modules, and the set-up loads one; run with --provider kind`;

@@ -74,7 +74,7 @@ export function layOutRoot(
   for (const name of ['bin', 'sbin', 'lib', 'lib32', 'lib64', 'libx32']) linkAsOnHost(root, name);
   for (const [path, text] of Object.entries(image.files ?? {})) {
     mkdirSync(join(root, dirname(path)), { recursive: true });
-    writeFileSync(join(root, path), text);
+    writeFileSync(join(root, path), text, { mode: 0o755 });
   }
   writeEtc(pod, image.accounts, join(root, 'etc'));
   writeMemoryLimit(container, join(root, 'sys/fs/cgroup'));

@@ -58,7 +58,7 @@ PATH=/usr/bin:/bin exec ${program} "$@"
  */
 export function localServer(
   program: string,
-  { leftOut, renamed }: YoungerOptions,
+  { leftOut, renamed, optOuts = [] }: YoungerOptions,
   image: Partial<Pick<Match, 'bitnami' | 'version'>> = {},
   beforeSentinel = '',
 ): string {
@@ -74,7 +74,7 @@ ${Number.parseInt(image.version ?? '', 10) < 7 ? afterBind : ''}case "$*" in
        set -- "$@" --protected-mode no
      fi ;;
 esac
-${hasModules ? withoutModules : ''}${leftOut.length === 0 ? '' : withoutYounger(program, leftOut, renamed)}${beforeSentinel && `case " $* " in *' --sentinel '*) ${beforeSentinel} ;; esac\n`}exec ${program} "$@"
+${optOuts.map((words) => `set -- "$@" ${words}\n`).join('')}${hasModules ? withoutModules : ''}${leftOut.length === 0 ? '' : withoutYounger(program, leftOut, renamed)}${beforeSentinel && `case " $* " in *' --sentinel '*) ${beforeSentinel} ;; esac\n`}exec ${program} "$@"
 `;
 }
 

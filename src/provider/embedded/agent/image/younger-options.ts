@@ -1,5 +1,10 @@
 import { InfrastructureError } from '../../../../model/errors.ts';
-import { knows, releases, type ServerVersion } from '../../../../redis/versions.ts';
+import {
+  knows,
+  releases,
+  type ServerVersion,
+  stoppingDefaults,
+} from '../../../../redis/versions.ts';
 
 /**
  * Options of redis.conf that an image's server knows and the local program in its place does not.
@@ -13,6 +18,8 @@ export interface YoungerOptions {
   readonly renamed: Readonly<Record<string, string>>;
   /** Options that change what clients or peers see, so they cannot be removed. */
   readonly telling: readonly string[];
+  /** The arguments that turn off a newer local server's defaults, at which it would exit. */
+  readonly optOuts?: readonly string[];
 }
 
 /** The options that `asked` knows and `local` does not. */
@@ -22,6 +29,7 @@ export function youngerOptions(asked: ServerVersion, local: ServerVersion): Youn
     leftOut: younger.flatMap(({ leftOut }) => leftOut?.split(' ') ?? []),
     renamed: Object.fromEntries(younger.flatMap(({ renamed }) => Object.entries(renamed ?? {}))),
     telling: younger.flatMap(({ telling }) => telling ?? []),
+    optOuts: stoppingDefaults(local, asked).map(({ optOut }) => `--${optOut.join(' ')}`),
   };
 }
 

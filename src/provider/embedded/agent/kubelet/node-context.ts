@@ -23,6 +23,8 @@ export interface NodeContext {
   nextSerial(): number;
   /** Ends the run with an error, so that the set-up is not blamed for a step of the node itself. */
   fail(step: string, error: unknown): void;
+  /** Names a part of the set-up without which the run goes on. */
+  notTested(line: string): void;
   /** For lines that only help to debug the provider. */
   log(line: string): void;
 }

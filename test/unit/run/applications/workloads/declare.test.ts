@@ -96,3 +96,17 @@ test.each([
   const [found] = declareWorkloads({ objects, ports: [] });
   expect([found?.workload.supportsRedis ?? false, found?.isPresumedPart]).toEqual([isPart, isPart]);
 });
+
+test.each([
+  ['patch Services', ['services'], ['patch'], url('cache'), true],
+  ['patch Services, without a route', ['services'], ['patch'], {}, undefined],
+  ['launch pods', ['pods'], ['create', 'patch'], url('cache'), undefined],
+  ['patch anything', ['*'], ['patch'], url('cache'), undefined],
+])('whether a workload steers traffic if it may %s', (_, resources, verbs, container, steers) => {
+  const objects = [
+    ...setup,
+    ...build.account('own', { resources, verbs }),
+    build.workload('Deployment', 'worker', { container, pod: { serviceAccountName: 'own' } }),
+  ];
+  expect(declareWorkloads({ objects, ports: [] })[0]?.workload.steersTraffic).toBe(steers);
+});
