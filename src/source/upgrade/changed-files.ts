@@ -46,16 +46,24 @@ export function changedFiles(
 /**
  * How long the probes of these workloads need to act on a change, in their files or in another pod.
  * A probe that only opens a port depends on neither. The defaults are Kubernetes's.
+ * @param until `attempt` for the time in which each probe makes one attempt
  */
-export function noticedWithinMs(workloads: readonly KubeObject[]): number {
+export function noticedWithinMs(
+  workloads: readonly KubeObject[],
+  until: 'attempt' | 'effect' = 'effect',
+): number {
+  const withinMs = (probe: JsonMap, stopMs: number): number =>
+    until === 'effect'
+      ? failsWithinMs(probe, stopMs)
+      : failsWithinMs({ ...probe, failureThreshold: 1 }, 0);
   const timesMs = workloads.flatMap((workload) => {
     const podSpec = valueAt(workload, ['spec', 'template', 'spec']);
     return containersIn(workload)
       .filter(keepsRunning)
       .flatMap(({ spec: { readinessProbe, livenessProbe } }) => [
-        failsWithinMs(asMap(readinessProbe), 0),
+        withinMs(asMap(readinessProbe), 0),
         // A container that ignores SIGTERM stays ready until it is killed.
-        failsWithinMs(asMap(livenessProbe), graceMs(podSpec, asMap(livenessProbe))),
+        withinMs(asMap(livenessProbe), graceMs(podSpec, asMap(livenessProbe))),
       ]);
   });
   return Math.max(0, ...timesMs);

@@ -2,6 +2,7 @@ import { isMostlyStalled } from '../../../checker/structure/first-step.ts';
 import { clientsInStep } from '../../../checker/structure/first-step-clients.ts';
 import { longestApplicationWaitMs } from '../../../expectations/application-budget.ts';
 import { withRestartAnnotation } from '../../../fault/pods/rolling-restart.ts';
+import { sum } from '../../../model/collections.ts';
 import type { FirstStepEvent } from '../../../model/event/fault.ts';
 import { changedFiles, noticedWithinMs } from '../../../source/upgrade/changed-files.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';
@@ -11,6 +12,7 @@ import type { Applications } from '../../applications/side-by-side.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';
 import { countErrors } from '../../profile/error-counts.ts';
+import { listEvents } from '../../setup/start/kube-events.ts';
 import { recoveryTimeoutMs } from '../../watch/fault-timing.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { stallExtension, transferExtension } from '../../watch/stall-aware-wait.ts';
@@ -65,7 +67,10 @@ export async function watchAndRestartRest(
   const lateFiles = await awaitMountedFiles(context, deferred);
   const countedBefore = await countErrors(context);
   const leastMs = leastWatchMs + Math.min(noticedWithinMs(deferred), maxProbeWaitMs);
-  const seen = await watchFirstStep(context, fault, watched, leastMs, mayCure ? [] : stuck);
+  const overdue = mayCure ? [] : stuck;
+  const seen = await watchFirstStep(context, fault, watched, leastMs, overdue, () =>
+    awaitProbes(context, leastWatchMs + noticedWithinMs(deferred, 'attempt'), leastMs),
+  );
   const errors = [...(await countErrors(context))].flatMap(([pod, counts]) =>
     Object.entries(counts ?? {}).flatMap(([name, total]) => {
       const before = countedBefore.get(pod);
@@ -99,6 +104,29 @@ export async function watchAndRestartRest(
 }
 
 /**
+ * Gives the probes time to act, unless each has made an attempt and none has failed. Only embedded
+ * can tell, because a real kubelet drops some of its events.
+ */
+export async function awaitProbes(
+  context: TopologyContext,
+  attemptMs: number,
+  effectMs: number,
+): Promise<void> {
+  const { provider, clock, signal } = context;
+  const failures = async (): Promise<number | null> => {
+    const events = provider.traits.imitatesKubernetes ? await listEvents(context) : null;
+    return events && sum(events.map(({ reason, count }) => (reason === 'Unhealthy' ? count : 0)));
+  };
+  const [before, stalledMs] = [await failures(), stallExtension(context, effectMs)];
+  const startUs = clock.nowUs();
+  const waitedMs = (): number => (clock.nowUs() - startUs) / 1000;
+  while (waitedMs() < Math.min(effectMs, attemptMs + stalledMs()))
+    await clock.sleep(pollMs, signal);
+  if (before === null || (await failures()) !== before)
+    await clock.sleep(Math.max(0, effectMs - waitedMs()), signal);
+}
+
+/**
  * Waits until everything works that worked before, or until the recovery deadline. `overdue` are the
  * uids of the pods that have used up that deadline in the rollout.
  */
@@ -108,6 +136,7 @@ export async function watchFirstStep(
   { expectation, applications }: Watched,
   leastMs: number,
   overdue: readonly string[],
+  awaitLeast = (): Promise<void> => context.clock.sleep(leastMs, context.signal),
 ): Promise<Pick<FirstStepEvent, 'fromUs' | 'toUs' | 'workloads' | 'violations' | 'silent'>> {
   const { recorder, topology, history, progress, clock, signal } = context;
   const { id: faultId, injectedUs } = fault;
@@ -121,7 +150,7 @@ export async function watchFirstStep(
   const what = "everything to work after the upgrade's first step";
   using shown = showWait(context);
   shown.update({ what, leftMs });
-  for (await clock.sleep(leastMs, signal); ; await clock.sleep(pollMs, signal)) {
+  for (await awaitLeast(); ; await clock.sleep(pollMs, signal)) {
     const workloads = await workloadsAfterFirstStep(context, faultId);
     const span = { fromUs, toUs: recorder.nowUs() };
     const soFar = { events: recorder.events, history: history.soFar() };

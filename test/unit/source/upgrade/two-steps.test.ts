@@ -132,3 +132,8 @@ test.each([
   expect(objects[0]).toMatchObject({ data: secret(kept).data });
   expect(deferred).toHaveLength(kept === 'a' ? 0 : 2);
 });
+
+test('one attempt of a probe takes its period and its timeout', () => {
+  const web = { spec: { template: { spec: { containers: [{ livenessProbe: { exec: {} } }] } } } };
+  expect(noticedWithinMs([web], 'attempt')).toBe(11_000);
+});
