@@ -73,19 +73,31 @@ function isSyncFailure(line: string): boolean {
 }
 
 /**
- * The lines in which a master or a replica says why a sync failed, the oldest first. Of a replica's
- * attempts only the latest with an outcome counts, because an earlier obstacle may be gone.
+ * Why a replica's latest attempt with an outcome failed, because an earlier obstacle may be gone. An
+ * attempt that another follows has failed unless it says otherwise, so its warnings count in any words.
  */
+function latestAttempt(lines: readonly string[]): readonly string[] {
+  const attempts: string[][] = [[]];
+  for (const line of lines) {
+    if (attemptStart.test(withoutPrefix(line))) attempts.push([]);
+    else attempts.at(-1)?.push(line);
+  }
+  for (const [at, attempt] of [...attempts.entries()].reverse()) {
+    const known = attempt.filter(isSyncFailure);
+    if (known.length > 0 || attempt.some((line) => attemptSuccess.test(line))) return known;
+    const isOver = at > 0 && at < attempts.length - 1;
+    const warnings = attempt.filter((line) => isOver && !isRoutine(line) && syncText.test(line));
+    if (warnings.length > 0) return warnings;
+  }
+  return [];
+}
+
+/** The lines in which a master or a replica says why a sync failed, the oldest first. */
 export function syncLines(log: string, hide?: Hide): readonly string[] {
   const lines = linesOf(log);
-  const endAt = lines.findLastIndex(
-    (line) => (isSyncFailure(line) || attemptSuccess.test(line)) && isOfReplica(line),
-  );
-  const beginAt = lines.findLastIndex(
-    (line, at) => at < endAt && attemptStart.test(withoutPrefix(line)),
-  );
-  const failures = lines.filter(
-    (line, at) => isSyncFailure(line) && (at > beginAt || !isOfReplica(line)),
+  const ofAttempt = new Set(latestAttempt(lines.filter(isOfReplica)));
+  const failures = lines.filter((line) =>
+    isOfReplica(line) ? ofAttempt.has(line) : isSyncFailure(line),
   );
   return shortened(distinct(failures).slice(-maxSyncLines), hide);
 }

@@ -47,7 +47,7 @@ import { awaitAcknowledgedLoad, steadyLoad } from './load/load.ts';
 import { openWorkload } from './load/open-workload.ts';
 import { plainClients } from './load/plain-clients.ts';
 import type { Load } from './load/recorded-load.ts';
-import { awaitOperatorServices } from './load/refusing-services.ts';
+import { awaitOperatorServices, recordDeadServices } from './load/refusing-services.ts';
 import { prepareKeyRemoval, removeOwnKeys } from './load/remove-keys.ts';
 import { endingOnOutsideMaster, type OutsideWatch } from './outside/outside-master.ts';
 import { phase } from './phase.ts';
@@ -113,6 +113,7 @@ async function testDeployed(context: RunContext, watching: OutsideWatch): Promis
       await (formedBy === 'tool' ? readyAfterForming(observed) : awaitOtherPods(observed));
       await tryRoutes(observed, expectation);
     }
+    await recordDeadServices(observed);
     await phase(context, 'window', () => watchOnly(observed, expectation));
     await recordProfiles(observed, 'before', null);
     await measureRates(observed);

@@ -5,7 +5,7 @@ import { isCustomResource } from '../../kube/scope.ts';
 import { cachedByObject } from '../../model/collections.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { yaml } from '../../model/verdict/fix.ts';
-import { mayWrite, writingVerbs } from '../../source/select/accounts.ts';
+import { mayWrite } from '../../source/select/accounts.ts';
 import { blockingApiServer } from '../../source/select/blocking-policy.ts';
 import { routingResources, supportingWorkloads } from '../../source/select/supporting-workloads.ts';
 import { redisPort, sentinelPort } from '../../source/server/signs.ts';
@@ -24,11 +24,10 @@ const cutOffIn = cachedByObject(({ objects, servers: subjects }: Namespace): rea
   const index = indexSource(objects, () => null);
   const servers = [...new Set(subjects.map(({ workload }) => workload))];
   const core = { servers, neighbours: [], ports: [redisPort, sentinelPort] };
-  const verbs = [...writingVerbs, 'get', 'list', 'watch', 'delete'];
   return [...servers, ...supportingWorkloads(index, core)].flatMap((workload) => {
     const needsApi =
       podSpecOf(workload).automountServiceAccountToken !== false &&
-      mayWrite(index, workload, routingResources, undefined, verbs);
+      mayWrite(index, workload, routingResources);
     const policy = needsApi && blockingApiServer(index, workload);
     return policy ? { workload, policy } : [];
   });
@@ -39,7 +38,7 @@ export const apiAccessRule: LintRule = {
   severity: 'warning',
   isAdvisory: true,
   description:
-    "a part of the set-up has rights to pods or Services, and its NetworkPolicy does not allow the API server's usual port",
+    "a part of the set-up may change pods or Services, and its NetworkPolicy does not allow the API server's usual port",
   fix: {
     summary:
       "Allow egress to the API server's own address and port, which are those of the EndpointSlice kubernetes in the namespace default. If that port is 443 and the policy allows it, suppress this finding",

@@ -288,11 +288,11 @@ export const upgradeRules: readonly LintRule[] = [
       const hidden = claim === undefined ? [] : hiddenSettings(server, previous, claim);
       const [to, from] = [imageVersionOf(server), imageVersionOf(previous)];
       if (!isRenamed(server, previous)) {
-        const isOlder = to && from && refusesDataOf(to, { ...from, oldest: from.pulled });
+        const isOlder = to && from && refusesDataOf(to, { ...from, oldest: from.newest });
         if (!isOlder || !hidden.includes('version')) return null;
         return {
           origin: below(server.container.origin, 'image'),
-          message: `${to.name} cannot load the data on claim ${claim} if the old tag has pulled ${from.pulled.join('.')} or later; ask the running server for its version`,
+          message: `${to.name} cannot load the data on claim ${claim} if the old tag has pulled a release with a newer RDB format; ask the running server for its version`,
         };
       }
       if (hidden.length === 0) return null;

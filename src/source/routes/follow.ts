@@ -67,8 +67,13 @@ export function networkOf<S extends Server>(
     const isDangling =
       selected.length === 0 &&
       !hasOperator &&
-      portsOf(service).some(({ port }) => port === redisPort || port === sentinelPort) &&
-      servers.some(({ workload }) => index.areNear(service, workload));
+      servers.some(
+        (server) =>
+          index.areNear(service, server.workload) &&
+          portsOf(service).some(({ port }) =>
+            [redisPort, sentinelPort, ...listeningPorts(server)].includes(port),
+          ),
+      );
     if (behind.length > 0 || isDangling) backends.set(service, { servers: behind, proxy: null });
     else others.set(service, selected);
   }

@@ -53,8 +53,11 @@ export function blockingApiServer(
   const { policy, rules } = isolationsIn(index)(workload).Egress;
   const isOfServer = (entry: JsonMap) =>
     apiServerPorts.some((port) => hasPort(entry, { from: workload, to: workload, port }));
+  // Several exceptions keep a pod from the private ranges, and one only from a metadata service.
+  const mayBeServer = ({ ipBlock }: JsonMap) =>
+    Boolean(ipBlock) && asList(asMap(ipBlock).except).length < 2;
   const isAllowed = rules.some(
-    ({ to, ports }) => allows(to, ({ ipBlock }) => Boolean(ipBlock)) && allows(ports, isOfServer),
+    ({ to, ports }) => allows(to, mayBeServer) && allows(ports, isOfServer),
   );
   return isAllowed ? undefined : policy;
 }

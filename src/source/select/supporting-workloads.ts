@@ -5,7 +5,7 @@ import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
 import { resolvePod } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isForWrites, listenerOf, runsOnlyProxy } from '../routes/proxy-program.ts';
 import { mayWrite, rulesOf, writingVerbs } from './accounts.ts';
@@ -49,6 +49,10 @@ export function supportingWorkloads(index: SourceIndex, core: Core): readonly Ku
       .flat(),
   );
   const needsLabeller = services.some((service) => followsRole(index, service, core));
+  // The right to change pods steers nothing unless a Service goes by a label that may change.
+  const steerable = services.some((service) => hasMovableLabel(index, service, core))
+    ? routingResources
+    : routingResources.filter((one) => one !== 'pods');
   return index.workloads.filter((workload) => {
     if ([...core.servers, ...core.neighbours].includes(workload)) return false;
     const namesGroup = namesApiGroup(index, workload, core.servers);
@@ -69,7 +73,7 @@ export function supportingWorkloads(index: SourceIndex, core: Core): readonly Ku
     if (isBatch(workload)) return mayForm(index, workload, core, isNamed);
     if (images.some((image) => otherServerImage.test(image))) return false;
     if (behindPort.has(workload) || (namesOurs && servesAsProxy(index, workload))) return true;
-    if (namesOurs && maySteerTraffic(index, workload)) return true;
+    if (namesOurs && maySteerTraffic(index, workload, steerable)) return true;
     const isAboutRedis = namesOurs || redisWord.test(configuration);
     return (
       mayWrite(index, workload, routingResources) &&
@@ -90,10 +94,14 @@ export const routingResources: readonly string[] = [
  * Whether the workload was given the right to change Services or pods. Apps that launch pods, and
  * those that may change anything, have that right for other reasons.
  */
-export function maySteerTraffic(index: SourceIndex, workload: KubeObject): boolean {
+export function maySteerTraffic(
+  index: SourceIndex,
+  workload: KubeObject,
+  steerable = routingResources,
+): boolean {
   const isGiven = rulesOf(index, workload).some(
     ({ resources, verbs }) =>
-      routingResources.some((one) => asList(resources).includes(one)) &&
+      steerable.some((one) => asList(resources).includes(one)) &&
       ['update', 'patch', '*'].some((one) => asList(verbs).includes(one)),
   );
   return isGiven && !mayWrite(index, workload, ['pods'], '', ['create']);
@@ -123,6 +131,15 @@ function followsRole(index: SourceIndex, service: KubeObject, { servers, ports }
     selectedExactlyBy(index, service, selector).length === 0 &&
     selectedBy(index, service, selector).some((one) => servers.includes(one))
   );
+}
+
+/** Whether a Service selects a server by a label that the server's own workload does not need. */
+function hasMovableLabel(index: SourceIndex, service: KubeObject, { servers }: Core): boolean {
+  const labels = Object.keys(asMap(asMap(service.spec).selector));
+  return selectedBy(index, service, serviceSelector(service))
+    .filter((one) => servers.includes(one))
+    .map((one) => asMap(valueAt(one, ['spec', 'selector', 'matchLabels'])))
+    .some((fixed) => labels.some((label) => !(label in fixed)));
 }
 
 function changesServers(script: string, { servers }: Core): boolean {

@@ -73,10 +73,13 @@ describe('why a sync failed', () => {
       '1:S',
     );
   const denied = '# Unable to AUTH to MASTER: -WRONGPASS invalid username-password pair';
+  const unwritable =
+    '# Opening the temp file needed for MASTER <-> REPLICA synchronization: Read-only file system';
   const tooNew = "# Can't handle RDB format version 14";
 
   test.each([
     ['another failure', [denied, tooNew], [tooNew]],
+    ['a failure in unknown words', [denied, unwritable, unwritable], [unwritable]],
     [
       'an attempt that is under way',
       [tooNew, denied, '* MASTER <-> REPLICA sync started'],

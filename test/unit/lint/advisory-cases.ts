@@ -69,14 +69,16 @@ export const advisoryCases: Readonly<Record<string, { wrong: Parts[]; right: Par
   'policy-may-block-api-server': {
     wrong: [
       labelling([toPort(443)]),
-      labelling([], ['list']),
+      labelling([
+        { to: [{ ipBlock: { cidr: '0.0.0.0/0', except: ['10.0.0.0/8', '172.16.0.0/12'] } }] },
+      ]),
       labelling([toPort(6443, [{ namespaceSelector: {} }])]),
     ],
     right: [
       labelling([toPort(6443)]),
       labelling([{ to: [{ ipBlock: { cidr: '10.0.0.0/8' } }] }]),
       labelling([{}]),
-      labelling([toPort(443)], ['use']),
+      labelling([toPort(443)], ['get']),
       labelling([], ['patch'], object('cilium.io/v2', 'CiliumNetworkPolicy', 'api', {})),
       { ...labelling([toPort(443)]), pod: {} },
     ],

@@ -112,12 +112,15 @@ const cases: Readonly<Record<string, { wrong: Change[]; right: Change[] }>> = {
     wrong: [
       [hidden, heir],
       images('redis:latest', 'redis:7.2'),
+      images('redis:latest', 'redis:7.4'),
+      images('redis:8', 'redis:8.8'),
       [{}, { ...heir, ...hidden }],
       [{ container: { image: 'redis:latest' } }, heir],
     ],
     right: [
       [{}, heir],
       images('redis:7', 'redis:8'),
+      images('redis:latest', 'redis:8.12'),
       [{ container: { image: 'redis:7' } }, heir],
       [{}, hidden],
       [hidden, { name: 'valkey' }],

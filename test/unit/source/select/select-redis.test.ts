@@ -260,6 +260,15 @@ describe('workloads beside the servers', () => {
       [...redis, service('writer', 6379, { app: 'store', role: 'master' }), labeller, ...rights],
       [workload('Deployment', 'controller', { pod })],
     );
+    expectSplit(redis, [labeller, ...rights]);
+    const labelled = store({
+      labels: { role: 'master' },
+      spec: { selector: { matchLabels: { app: 'store' } } },
+    });
+    expectSplit(
+      [labelled, service('store', 6379, { app: 'store', role: 'master' }), labeller, ...rights],
+      [],
+    );
   });
 
   test('a selector leaves out the other servers with their Jobs and Services', () => {
@@ -369,7 +378,7 @@ test('nothing is kept of a source without Redis', () => {
 
 test.each([
   ['may patch Services and names the servers', ['services'], ['patch'], 'store', true],
-  ['may patch pods and names the servers', ['pods'], ['get', 'patch'], 'store', true],
+  ['may patch pods, whose labels no Service follows', ['pods'], ['get', 'patch'], 'store', false],
   ['names something else', ['services'], ['patch'], 'shop', false],
   ['launches pods', ['pods'], ['create', 'patch'], 'store', false],
   ['may only read', ['services'], ['get'], 'store', false],
