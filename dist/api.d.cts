@@ -662,7 +662,7 @@ export type ChangeResult = {
     readonly isRace?: true | undefined;
     /** What the check left out. Reports list these under `notJudged`, not here. */
     readonly exemptions?: ReadonlyArray<{
-      readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-policy" | "route-unknown" | "route-untimed" | "stand-in-input" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
+      readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-policy" | "route-unknown" | "route-untimed" | "stand-in-input" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unknown-flag" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
       readonly subject: {
         readonly kind: "address" | "channel" | "data" | "group" | "page" | "probe" | "worker" | "workload";
         readonly name: string;
@@ -1451,7 +1451,7 @@ export type Report = {
   readonly checks: ReadonlyArray<CheckResult>;
   readonly superseded?: ReadonlyArray<CheckResult> | undefined;
   readonly notJudged?: ReadonlyArray<{
-    readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-policy" | "route-unknown" | "route-untimed" | "stand-in-input" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
+    readonly type: "back-off" | "channel-replaced" | "displaced" | "down-before" | "evicted-keys" | "existing" | "idle-job" | "keys-in-use" | "loss-allowed" | "loss-of-base" | "no-baseline" | "other-shard" | "redis-down" | "route-excused" | "route-login" | "route-policy" | "route-unknown" | "route-untimed" | "stand-in-input" | "stand-in-password" | "transient-keys" | "unclaimed-loss" | "undeclared" | "unknown-flag" | "unread-data" | "unrelated" | "unrelated-down" | "unwatched" | "upgraded" | "work-unseen";
     readonly check: CheckId;
     readonly subject: {
       readonly kind: "address" | "channel" | "data" | "group" | "page" | "probe" | "worker" | "workload";

@@ -51,7 +51,7 @@ export const pinned: {
 } = parse(readFileSync(join(import.meta.dirname, '../../bench/real-fixes.yaml'), 'utf8'));
 
 const planPath = '.github/redis-chaos.yaml';
-const checkDeadlineMs = 3_600_000;
+const checkDeadlineMs = 2 * 3_600_000;
 
 export function sourceOf({ commit, chart = '', manifests = '' }: Commit): Source {
   const source = pinned.charts[chart] ?? pinned.manifests[manifests];
@@ -104,14 +104,15 @@ function prepare(clones: string, one: Commit, dir: string, cli: string): void {
   cpSync(join(base, '.github'), join(change, '.github'), { recursive: true });
 }
 
-/** A check that blocks exits with 1. One that refuses its input leaves only its log. */
+/** A check that blocks exits with 1. One that ends without a result leaves only its log. */
 function check(dir: string, cli: string, flags: readonly string[]): Promise<void> {
   const words = [cli, 'run', planPath, '--base', '../base', '--json', '--jobs', '1', ...flags];
   const options = { cwd: join(dir, 'change'), timeout: checkDeadlineMs, maxBuffer: 1e9 };
   return new Promise((done) => {
-    execFile(process.execPath, words, options, (error, stdout, stderr) => {
+    execFile(process.execPath, words, options, (_, stdout, stderr) => {
       writeFileSync(join(dir, 'log.txt'), stderr);
-      if (stdout && error?.code !== 64) writeFileSync(join(dir, 'result.json'), stdout);
+      if (stdout && !('error' in JSON.parse(stdout)))
+        writeFileSync(join(dir, 'result.json'), stdout);
       done();
     });
   });

@@ -1,4 +1,4 @@
-import { hostStalls, stalledUs } from '../../expectations/host-stall.ts';
+import { type HostStall, hostStalls, stalledUs } from '../../expectations/host-stall.ts';
 import { transferMs } from '../../expectations/transfer.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { type PollResult, type WaitOptions, waitFor } from '../../platform/wait.ts';
@@ -64,16 +64,19 @@ export function stallExtension(
   let scanned = 0;
   let sampledUs: number | null = null;
   const samples: RunEvent[] = [];
+  // Waits ask far more often than samples arrive.
+  let stalls: readonly HostStall[] | null = null;
   return (toUs = recorder.nowUs()) => {
     for (; scanned < recorder.events.length; scanned++) {
       const event = recorder.events[scanned];
       if (!event || !(isTilt(event) || (isSample(event) && event.atUs > startUs))) continue;
       samples.push(event);
+      stalls = null;
       if (event.kind === 'host') sampledUs = event.atUs;
     }
+    stalls ??= hostStalls(samples);
     const unsampledUs = sampledUs === null ? 0 : Math.max(0, toUs - sampledUs);
-    const stalledMs =
-      (stalledUs(hostStalls(samples), startUs, toUs - unsampledUs) + unsampledUs) / 1000;
+    const stalledMs = (stalledUs(stalls, startUs, toUs - unsampledUs) + unsampledUs) / 1000;
     return Math.min(stalledMs, (maxDeadlineFactor - 1) * timeoutMs);
   };
 }

@@ -1,6 +1,7 @@
 import { wantsFailure } from '../../../checker/expected-failure.ts';
 import { neverStarts, neverStartsText } from '../../../expectations/never-starts.ts';
 import type { RefusedStartEvent } from '../../../model/event/lifecycle.ts';
+import type { RunEvent } from '../../../model/event.ts';
 import { type CheckViolation, liveServerPods } from '../../../topology/state.ts';
 import type { TopologyContext } from '../../context.ts';
 import { timingOf } from '../../watch/fault-timing.ts';
@@ -18,9 +19,14 @@ export function watchForGivingUp(
   let steady: { readonly state: string; isOver(): boolean } | null = null;
   // A container that runs for a moment between two exits does not restart the window.
   const refused = new Set<string | null>();
+  // A search of all events at each poll would take a fifth of a core in a long wait.
+  const refusals: RunEvent[] = [];
+  let scanned = 0;
   return (violations) => {
+    refusals.push(...recorder.events.slice(scanned).filter(({ kind }) => kind === 'refused-start'));
+    scanned = recorder.events.length;
     const pods = liveServerPods(recorder.world);
-    const proofs = pods.flatMap((pod) => neverStarts(recorder.events, pod) ?? []);
+    const proofs = pods.flatMap((pod) => neverStarts(refusals, pod) ?? []);
     for (const { pod } of proofs) refused.add(pod);
     if (refused.size === 0) return false;
     const others = violations.filter(({ pod }) => !refused.has(pod));
