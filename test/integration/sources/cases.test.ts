@@ -83,7 +83,7 @@ describe.concurrent('set-ups from the field', () => {
     expect(delay?.fix?.place).toMatchObject({ object: 'StatefulSet kv', line: 24 });
   });
 
-  test('an exporter runs under the path that its image has', async () => {
+  test('an exporter runs under the path and as the user that its image has', async () => {
     const { environment } = await expectPass(fileOf('exporter-path-missing'), []);
     expect(environment.fidelity.join()).not.toContain('not tested');
   });

@@ -156,6 +156,8 @@ async function exporterPrograms(node: string): Promise<Programs> {
     files: { node: { file: node }, redis_exporter: { file: bundle, script } },
     entrypoint: entrypoints.exporter,
     command: [],
+    // Neither public image runs as root, which `runAsNonRoot` relies on.
+    user: { uid: 59_000 },
   };
 }
 
