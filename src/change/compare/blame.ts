@@ -72,16 +72,22 @@ export function blame(change: readonly Outcome[], control: readonly Outcome[] | 
   const isOld = (one: SeenFailure) => base.some(has(one));
   const isUnreached = (one: SeenFailure) =>
     controls.length >= runsNeeded.base && controls.every(hides(one));
+  // A run that left a check undecided says nothing against another run's failure of it.
+  const judging = (one: SeenFailure) =>
+    counted.filter((run) => has(one)(run) || !run.open.includes(one.check));
   const recurs = (one: SeenFailure) =>
     !needsRepeat(one) ||
-    counted.every(has(one)) ||
-    (counted.every(failsStep(one)) && !base.some(failsStep(one)));
+    judging(one).every(has(one)) ||
+    (judging(one).every(failsStep(one)) && !base.some(failsStep(one)));
   const suspects = failures.filter(
     (one) => control === null || (!isOld(one) && !isUnreached(one) && recurs(one)),
   );
   const missingFor = (one: SeenFailure): readonly Side[] => {
     if (control === null) return [];
-    const ofChange = times('change', needsRepeat(one) ? runsNeeded.change - counted.length : 0);
+    const ofChange = times(
+      'change',
+      needsRepeat(one) ? runsNeeded.change - judging(one).length : 0,
+    );
     if (upgradeChecks.includes(one.check)) return ofChange;
     const ofBase = times('base', runsNeeded.base - controls.length);
     // One run of the base clears most failures, and one that ends earlier will likely do so again.
@@ -133,7 +139,7 @@ export function blame(change: readonly Outcome[], control: readonly Outcome[] | 
     next[0] === 'base'
       ? isOutOfRepeats(base, ({ isDecided }) => isDecided)
       : isOutOfRepeats(change, (run) =>
-          suspects.length > 0 ? counted.includes(run) : isProof(run),
+          suspects.length > 0 ? suspects.every((one) => judging(one).includes(run)) : isProof(run),
         );
   return {
     ...found,

@@ -39,6 +39,7 @@ function play(change, base) {
 }
 
 const [ghosts, late] = [run('no-ghosts'), run('outage-within-budget')];
+const stalled = { ...run('promotion'), isDecided: false, open: ['no-ghosts'] };
 const race = ['counter-continuity?', 'linearizable?', 'single-master?'];
 
 // biome-ignore format: one case in each line
@@ -70,6 +71,8 @@ test.each([
   ['an undecided base', [ghosts], [undecided], 'inconclusive', 'cbb'],
   ['a base that is undecided once', [ghosts], [undecided, run()], 'fail', 'cbbcbb'],
   ['an old failure beside a stall', [{ ...ghosts, isDecided: false }], [ghosts], 'inconclusive', 'cbc'],
+  ['a new failure that a stall hid once beside an old one', [stalled, run('promotion', 'no-ghosts')], [run('promotion')], 'fail', 'cbccbb'],
+  ['a new failure that stalls keep from recurring', [stalled, run('promotion', 'no-ghosts'), stalled], [run('promotion')], 'inconclusive', 'cbccc'],
   ['an old failure beside a new gap', [{ ...ghosts, open: ['data-kept'] }], [ghosts], 'inconclusive', 'cbc'],
   ["an old failure beside the base's gap", [{ ...ghosts, open: ['data-kept'] }], [{ ...ghosts, open: ['data-kept'] }], 'pass', 'cb'],
   ['any failure without a control', [ghosts, run()], null, 'fail', 'c'],
