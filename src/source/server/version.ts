@@ -111,13 +111,17 @@ export function stoppedBy(
   defaults: readonly StoppingDefault[],
   mayBeSet?: (name: string) => boolean,
 ): StoppingDefault | undefined {
-  const has = ([name, value]: StoppingDefault['when']): boolean | null => {
+  const isOn = ([name, value]: StoppingDefault['when']): boolean => {
+    const written = mayBeSet && server.settings.directives.findLast((one) => one.name === name);
+    return (settingValue(server, name, '') ?? written?.words[0])?.toLowerCase() === value;
+  };
+  const isOff = ([name, value]: StoppingDefault['when']): boolean => {
     const own = settingValue(server, name, '');
-    return own === null ? (mayBeSet?.(name) ?? null) : own.toLowerCase() === value;
+    return own === null ? mayBeSet?.(name) === false : own.toLowerCase() !== value;
   };
   return defaults.find(
     ({ when, cure, optOut }) =>
-      server.kind === 'data' && has(when) && has(cure) === false && has(optOut) === false,
+      server.kind === 'data' && isOn(when) && isOff(cure) && isOff(optOut),
   );
 }
 

@@ -16,6 +16,7 @@ test.each([
   ['redis:8.12', { conf, script: hiding }, true],
   ['redis:8.12', { conf: [...conf, 'cluster-bus-port-protected-mode no'], script: hiding }, false],
   ['redis:8.12', {}, false],
+  ['redis:8.12', { conf: ['cluster-enabled no'], script: hiding }, false],
   ['redis:8.10', { conf }, false],
 ])(
   'embedded gives no verdict where %s may exit at its protected bus: %j',
