@@ -5,7 +5,7 @@ import { isOperatorOwned, type PodState } from '../../model/kube/pod.ts';
 import type { CheckId } from '../../model/verdict/finding.ts';
 import type { CheckViolation, WorldState } from '../../topology/state.ts';
 import { diagnose } from '../diagnostics/diagnose.ts';
-import { isLoginRefusal } from '../diagnostics/server-log.ts';
+import { isConnectFailure, isLoginRefusal } from '../diagnostics/server-log.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { type Deadlines, definiteViolations, failed, type Judgement } from './judgement.ts';
 import { isKilledForClosedPort, wasStopped } from './pod-trouble.ts';
@@ -76,7 +76,10 @@ export function refusedReplicas(
   if (mayBeSet || run.plan.setup.steps) return [];
   const isLoading = (pod: string) =>
     [...world.views.values()].some((view) => view.pod === pod && view.status === 'loading');
+  // A stored report may have the lines of several attempts.
+  const isRefused = (lines: readonly string[]) =>
+    lines.findLastIndex(isLoginRefusal) > lines.findLastIndex(isConnectFailure);
   return diagnose(run, fault).syncs.flatMap(({ pod, role, lines }) =>
-    role === 'replica' && !isLoading(pod) && lines.some(isLoginRefusal) ? pod : [],
+    role === 'replica' && !isLoading(pod) && isRefused(lines) ? pod : [],
   );
 }

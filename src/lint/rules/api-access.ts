@@ -4,7 +4,6 @@ import { indexSource, podSpecOf } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { cachedByObject } from '../../model/collections.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { yaml } from '../../model/verdict/fix.ts';
 import { mayWrite } from '../../source/select/accounts.ts';
 import { blockingApiServer } from '../../source/select/blocking-policy.ts';
 import { routingResources, supportingWorkloads } from '../../source/select/supporting-workloads.ts';
@@ -41,8 +40,7 @@ export const apiAccessRule: LintRule = {
     "a part of the set-up may change pods or Services, and its NetworkPolicy does not allow the API server's usual port",
   fix: {
     summary:
-      "Allow egress to the API server's own address and port, which are those of the EndpointSlice kubernetes in the namespace default. If that port is 443 and the policy allows it, suppress this finding",
-    snippet: yaml("# in the policy's egress", '- ports: [{port: 6443, protocol: TCP}]'),
+      'Allow egress to the address and port of the EndpointSlice kubernetes in the namespace default, or suppress this finding if the policy allows them',
   },
   confirm: '--provider kind --fault master-delete',
   of: 'data',

@@ -190,7 +190,7 @@ export const refusedConfigRules: readonly LintRule[] = [
       return {
         origin: originOf(server, when[0]),
         message: `the server ${exits} at its start, because ${because}, which ${since} refuses`,
-        summary: `Set ${cure.join(' ')}, or set ${optOut.join(' ')} to keep the earlier behaviour. Older releases refuse that option, so pin the image to ${since} too`,
+        summary: `Set ${cure.join(' ')}, or set ${optOut.join(' ')} and pin the image to ${since}, because older releases refuse that option`,
         snippet: redisConf(optOut.join(' ')),
       };
     },

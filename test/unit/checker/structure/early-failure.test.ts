@@ -159,8 +159,8 @@ describe('on a stalled host', () => {
   });
 
   test.each([
-    ['fail', 'after a timeout', { more: [logged(timeout), logged(refusal)] }],
-    ['inconclusive', 'before a timeout', { more: [logged(timeout)] }],
+    ['fail', 'after a timeout', { more: [logged(timeout, refusal)] }],
+    ['inconclusive', 'before a timeout', { more: [logged(refusal, timeout)] }],
     ['inconclusive', 'and then loads its data', loading(1)],
     ['fail', 'while another loads its data', loading(2)],
     ['inconclusive', "while only another's link counts", throughout(wrong('link-down', 'a'))],

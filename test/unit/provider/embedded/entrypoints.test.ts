@@ -214,7 +214,7 @@ describe('a local server in the place of a younger one', () => {
       { family: 'redis', version: '7.0' },
       { family: 'redis', version: '7.0.15' },
     );
-    expect(same).toEqual({ leftOut: [], renamed: {}, telling: [] });
+    expect(same).toEqual({ leftOut: [], renamed: {}, telling: [], optOuts: [] });
     expect(start([file], same)).toContain('log-format logfmt');
   });
 });
