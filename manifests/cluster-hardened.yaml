@@ -496,12 +496,12 @@ spec:
             - name: REDISCLI_AUTH
               valueFrom:
                 secretKeyRef:
-                  name: redis-cluster-auth
+                  name: &secret redis-cluster-auth
                   key: password
             - name: OTHER_PASSWORD # accepted too, while the password changes
               valueFrom:
                 secretKeyRef:
-                  name: redis-cluster-auth
+                  name: *secret
                   key: other-password
                   optional: true
             - name: REPLICAS # as above

@@ -45,12 +45,13 @@ data:
     repl-diskless-sync yes
     repl-diskless-sync-delay 0
   sentinel.conf: |
+    # sentinel.sh puts in the name from the variable MASTER_NAME.
     # process-kill, node-stop: a master is replaced after this many milliseconds of silence.
-    sentinel down-after-milliseconds mymaster 5000
+    sentinel down-after-milliseconds $MASTER_NAME 5000
     # pair-delete: a failed election is repeated after twice this many milliseconds.
-    sentinel failover-timeout mymaster 10000
+    sentinel failover-timeout $MASTER_NAME 10000
     # successor-delete: all replicas turn to a new master at once. A lost one would hold up the rest, and the writes.
-    sentinel parallel-syncs mymaster 9
+    sentinel parallel-syncs $MASTER_NAME 9
   common.sh: |
     # Sourced by the other scripts.
     set -u
@@ -228,6 +229,7 @@ data:
     mkdir -p /data/sentinel
     {
       printf 'port 26379\ndir /data/sentinel\n'
+      # Without the next two lines, clients reach the Sentinels without a password.
       printf 'requirepass "%s"\nsentinel sentinel-pass "%s"\n' "$quoted" "$quoted"
       [ -z "$other" ] || printf 'user default on ">%s" ">%s" ~* &* +@all\n' "$quoted" "$other"
       # master-delete: with a new id or address, the others would count this Sentinel twice.
@@ -243,7 +245,8 @@ data:
       done
       # node-stop: two Sentinels that miss the master at the same moment may each vote for itself, and the next
       # election comes much later. So each is up to 250 ms less patient than the one before it.
-      awk -v nth=$((ordinal % 3)) '
+      awk -v nth=$((ordinal % 3)) -v name="$MASTER_NAME" '
+        $3 == "$MASTER_NAME" { $3 = name }
         $2 == "down-after-milliseconds" { $4 -= nth * ($4 < 2000 ? int($4 / 8) : 250) }
         { print }' /conf/sentinel.conf
     } > /data/sentinel/new.conf || exit 1
@@ -464,12 +467,12 @@ spec:
             - name: REDISCLI_AUTH
               valueFrom:
                 secretKeyRef:
-                  name: redis-sentinel-auth
+                  name: &secret redis-sentinel-auth
                   key: password
             - name: OTHER_PASSWORD # accepted too, while the password changes
               valueFrom:
                 secretKeyRef:
-                  name: redis-sentinel-auth
+                  name: *secret
                   key: other-password
                   optional: true
           ports:

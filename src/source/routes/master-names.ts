@@ -4,6 +4,7 @@ import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { hasWord, podTexts } from '../select/pod-texts.ts';
 import type { Server } from '../server/server.ts';
+import { withVariables } from '../server/texts.ts';
 import { settingsOf } from './settings.ts';
 
 /** Each of these directives begins with the name of a monitored master. */
@@ -21,7 +22,9 @@ export function monitoredNames(index: SourceIndex, servers: readonly Server[]): 
           name === 'sentinel monitor' ? (words[0] ?? '') : [],
         );
       const text = podTexts(index, sentinel.workload).configuration;
-      return [...text.matchAll(ofMaster)].map(([, name = '']) => name);
+      return [...text.matchAll(ofMaster)].map(([, name = '']) =>
+        withVariables(name, sentinel.container),
+      );
     });
 }
 

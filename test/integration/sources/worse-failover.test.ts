@@ -26,7 +26,7 @@ test('the check blocks a change that removes the handover and triples the timeou
     'redis.yaml',
     hardened
       .replace(/^ *lifecycle:\n(.*\n)*?.*handover\.sh.*\n/m, '')
-      .replace('down-after-milliseconds mymaster 5000', 'down-after-milliseconds mymaster 15000'),
+      .replace(/(?<=down-after-milliseconds \S+ )5000/, '15000'),
   );
   const args = ['run', 'plan.yaml', '--base', 'main', '--json'];
   const { exitCode, stdout, stderr } = await startTool(workspace, args).result;
