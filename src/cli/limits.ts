@@ -142,6 +142,9 @@ export const ruleLimits: LimitsById<string> = {
     `The rule needs the official image or Bitnami's. To judge every name, it needs a tag that pins one of these versions: ${Object.keys(directiveTable.versions).join(', ')}.`,
     "Of values, it knows only the choices that a later release added, such as `shutdown-on-sigterm failover`. It skips a module's options, a word without a value, a `sentinel` line in a data server's file, and a line that a script may change or leave out.",
   ],
+  'policy-parts-servers': [
+    "The rule judges only Redis Cluster and Sentinel set-ups, and leaves DNS to a run. It is silent beside a network plugin's own policies.",
+  ],
   'policy-may-block-api-server': [
     "The rule cannot know your API server's port, and takes 6443 and 8443 for the usual ones. It is silent beside a network plugin's own policies. Embedded's API server listens on 443, so only kind can show the effect.",
   ],

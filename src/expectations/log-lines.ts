@@ -27,7 +27,16 @@ const blockLines = 4;
 export function exitLines(log: string, hide?: Hide): readonly string[] {
   const lines = linesOf(log);
   const blockAt = lines.findLastIndex((line) => blockStart.test(line));
-  if (blockAt >= 0) return shortened(lines.slice(blockAt, blockAt + blockLines), hide);
+  if (blockAt >= 0) {
+    // What a start script logged before may be why the server got that line.
+    const ofScript = lines
+      .slice(0, blockAt)
+      .filter(
+        (line) => parseLogLine(line) === null && errorText.test(line) && !blockStart.test(line),
+      );
+    const block = lines.slice(blockAt, blockAt + blockLines);
+    return shortened([...distinct(ofScript).slice(-maxEarlierLines), ...block], hide);
+  }
   const lastRoutineAt = lines.findLastIndex(isRoutine);
   const last = lines.slice(lastRoutineAt + 1);
   // A server that was killed has only routine lines, of which the last show what it was doing.

@@ -1,5 +1,5 @@
 /** Turns the patch and its evidence into the result. */
-import { noFixSummary } from '../checker/fixes/gate.ts';
+import { noFix } from '../checker/fixes/gate.ts';
 import type { LintResult } from '../lint/result.ts';
 import { standInsOf } from '../model/report.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
@@ -12,7 +12,7 @@ import type { FixCure, FixPatch, FixResult, FixRun, LeftFinding } from './result
 
 export interface FixEvidence
   extends ChangeEvidence,
-    Pick<FixResult, 'questions' | 'only' | 'migrations' | 'procedure' | 'assumes'> {
+    Pick<FixResult, 'questions' | 'only' | 'migrations' | 'procedure' | 'assumes' | 'replacement'> {
   readonly cure: Omit<FixCure, 'isVerified'> | null;
   /** The cure's changes come first. */
   readonly cureCount: number;
@@ -56,6 +56,7 @@ export function conclude(evidence: FixEvidence): FixResult {
     changes: changes.map(({ change }, index) => ({ ...change, isCure: index < cureCount })),
     left,
     runs: trials.map(runOf),
+    ...(evidence.replacement && { replacement: evidence.replacement }),
     notes: [...new Set([...reviews.flatMap((one) => one.notes ?? []), ...limitsOf(evidence)])],
   };
 }
@@ -91,15 +92,15 @@ function leftFindings(evidence: FixEvidence): readonly LeftFinding[] {
     const { id, cause, explanation, observed, expected } = failure;
     const isAddressed = changes.some((made) => addresses(made, failure));
     const isRefuted = isAddressed && tried.includes(failure.fix?.summary);
-    const summary = noFixSummary(
-      `the usual one is in the patch, and ${observed}, although the check expects: ${expected}`,
-    );
-    const fix = isRefuted ? { summary } : failure.fix;
+    const reason = `the usual one is in the patch, and ${observed}, although the check expects: ${expected}`;
+    const fix = isRefuted ? noFix({ condition: 'refuted', reason }) : failure.fix;
+    const exits = failure.diagnostics?.filter(({ kind }) => kind === 'exit') ?? [];
     return {
       source: 'cause',
       id: cause?.id ?? id,
       severity: 'error',
       message: explanation ?? observed,
+      ...(exits.length > 0 && { exits }),
       ...(fix && { fix }),
       ...(cause && !isAddressed && { whyLeft: whyUnaddressed(cause.id, evidence.only) }),
     };

@@ -7,14 +7,16 @@ import { withOwnPaths, withOwnPathsIn } from '../patch/draft-paths.ts';
 import { migrationEntries, migrationFile, migrationMarkdown } from '../patch/migration/text.ts';
 import type { Draft } from '../patch/ports.ts';
 import { hideInError, shownIn } from '../platform/outlet.ts';
+import { missingConfiguration } from '../source/login/secret-references.ts';
 import { usingReportFolder } from '../stored/folder-claim.ts';
-import { openReportFolder } from '../stored/report-folder.ts';
+import { openReportFolder, type ReportFolder } from '../stored/report-folder.ts';
 import type { CommandContext } from '../trials/runs.ts';
 import { reviewWithObjection } from '../trials/trial.ts';
 import { conclude } from './conclude.ts';
 import { type FixInput, type FixRequest, readInput } from './input.ts';
 import { Patching } from './patching.ts';
 import { disposableQuestions, newClaimQuestions } from './questions.ts';
+import type { Save } from './replacement/offer.ts';
 import type { FixResult } from './result.ts';
 import { restartNotes, reviewComparisons, strategyNotes } from './rollout-notes.ts';
 import { generatedNotes, whyBaseStays, writeChanges } from './user-files.ts';
@@ -29,6 +31,7 @@ const [patchFile, cureFile] = ['fix.patch', 'cure.patch'];
 export function fix(request: FixRequest, context: CommandContext): Promise<FixResult> {
   const work = async (): Promise<FixResult> => {
     const input = await readInput(request, context.signal);
+    if (!request.lintOnly) await refuseWithoutConfiguration(input, context);
     const draft = await openDraft(input.plan, input.source.where, context.signal);
     try {
       return await usingReportFolder(input.plan.reportDir, () =>
@@ -44,6 +47,34 @@ export function fix(request: FixRequest, context: CommandContext): Promise<FixRe
   });
 }
 
+/** @throws UsageError for servers that lack a ConfigMap, once a replacement has been tried */
+async function refuseWithoutConfiguration(input: FixInput, context: CommandContext): Promise<void> {
+  const { plan, source } = input;
+  const refusal = missingConfiguration(plan, source.read.objects);
+  const old = refusal && (await import('./replacement/offer.ts')).replaceable(input);
+  if (!refusal || !old) return;
+  const { refusalWithOffer } = await import('./verify.ts');
+  // A usage error within the folder would restore it, and so remove the replacement.
+  throw await usingReportFolder(plan.reportDir, () =>
+    refusalWithOffer(
+      refusal,
+      input,
+      old,
+      context,
+      savingIn(openReportFolder(plan.reportDir), plan.reportDir),
+    ),
+  );
+}
+
+/** The runs have folders of their own, so this one needs no reserve. */
+function savingIn(folder: ReportFolder, reportDir: string): Save {
+  folder.useReserve();
+  return (name, text) => {
+    folder.write(name, text);
+    return join(reportDir, name);
+  };
+}
+
 async function fixDraft(
   { lintOnly, write }: FixRequest,
   input: FixInput,
@@ -54,17 +85,13 @@ async function fixDraft(
   const folder = lintOnly
     ? openReportFolder(reportDir)
     : (await import('../stored/failed-run.ts')).openKeepingFailedRun(context.stateDir, reportDir);
-  folder.useReserve();
+  const saved = savingIn(folder, reportDir);
   const patching = new Patching(input, draft, (line) => context.progress.say(line));
   // Loading the code of a run would take much of the time of --lint-only.
   const verification = lintOnly
     ? await patchOnly(patching)
-    : await (await import('./verify.ts')).patchAndVerify(input, patching, context);
+    : await (await import('./verify.ts')).patchAndVerify(input, patching, context, saved);
   const { changes, left, diff, cure } = patching;
-  const saved = (name: string, text: string): string => {
-    folder.write(name, text);
-    return join(reportDir, name);
-  };
   const reviews = [...verification.reviews];
   const ofRuns = {
     observed: reviews.flatMap(({ risks = [] }) => risks),

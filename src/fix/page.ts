@@ -5,9 +5,19 @@ import { diffBlock } from '../report/html/fix-box.ts';
 import { html, type Markup, nothing } from '../report/html/markup.ts';
 import { beforeAndAfter, box, type Item } from '../report/html/overview-page.ts';
 import { assumptionTexts } from '../report/text/assumptions.ts';
+import { diagnosticLines } from '../report/text/diagnostics-text.ts';
 import { writeOverview } from '../stored/overview.ts';
-import type { FixPatch, FixResult } from './result.ts';
-import { changeFields, cureTitle, effectTexts, headline, isQualified, nextSteps } from './text.ts';
+import type { FixPatch, FixReplacement, FixResult } from './result.ts';
+import {
+  changeFields,
+  cureTitle,
+  effectTexts,
+  headline,
+  isQualified,
+  nextSteps,
+  replacementTexts,
+  replacementTitle,
+} from './text.ts';
 
 export function writeFixPage(reportDir: string, result: FixResult): void {
   const { verdict, patch, cure, procedure } = result;
@@ -26,7 +36,11 @@ export function writeFixPage(reportDir: string, result: FixResult): void {
   const left = (isError: boolean): readonly Item[] =>
     result.left
       .filter(({ severity }) => (severity === 'error') === isError)
-      .map((one) => ({ ...one, details: one.whyLeft ? [['not patched', one.whyLeft]] : [] }));
+      .map((one) => ({
+        ...one,
+        code: diagnosticLines(one.exits).join('\n'),
+        details: one.whyLeft ? [['not patched', one.whyLeft]] : [],
+      }));
   const migration = procedure &&
     !patch?.refutedBy && [
       ...result.migrations.map(({ reason }) => reason),
@@ -44,6 +58,11 @@ export function writeFixPage(reportDir: string, result: FixResult): void {
         ...result.reasons,
       ]),
       box('Next', 'plain', nextSteps(result)),
+      box(
+        replacementTitle,
+        'plain',
+        result.replacement ? replacementItems(result.replacement) : [],
+      ),
       box('Answer this first', 'inconclusive', questions),
       box('Needs a migration where it already runs', 'inconclusive', migration || []),
       box('Errors left', 'fail', left(true)),
@@ -59,6 +78,19 @@ export function writeFixPage(reportDir: string, result: FixResult): void {
     ],
     notes: result.notes,
   });
+}
+
+function replacementItems(replacement: FixReplacement): readonly (Item | string)[] {
+  const linked = (path: string, message: string): Item => ({
+    id: basename(path),
+    link: basename(path),
+    message,
+  });
+  return [
+    ...replacementTexts(replacement),
+    linked(replacement.path, 'the file'),
+    linked(replacement.migration, 'its migration'),
+  ];
 }
 
 function patchSection({

@@ -1,4 +1,5 @@
 import type { Severity } from '../lint/result.ts';
+import type { Diagnostic } from '../model/verdict/finding.ts';
 import type { Fix, Place } from '../model/verdict/fix.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 
@@ -67,6 +68,8 @@ export interface LeftFinding extends FixFinding {
   readonly severity: Severity;
   /** The owner's question, or why there is no change. */
   readonly whyLeft?: string;
+  /** For a cause: the containers that exited, with their decisive log lines. */
+  readonly exits?: readonly Diagnostic[];
   /** Line numbers refer to the patched files. */
   readonly fix?: Fix;
 }
@@ -107,6 +110,22 @@ export interface FixPatch {
   readonly whyNotWritten?: string;
 }
 
+/** The hardened set-up under the user's names, which a run has verified. It cures no file of theirs. */
+export interface FixReplacement {
+  readonly path: string;
+  /** The path of replacement-migration.md. */
+  readonly migration: string;
+  /** The report of that run. */
+  readonly reportDir: string;
+  /** The objects to remove from the user's files, each as its kind and name. */
+  readonly replaces: readonly string[];
+  /** What the old set-up had, and the file lacks. */
+  readonly dropped: readonly string[];
+  /** The routes that did not work with the file. */
+  readonly clients: readonly string[];
+  readonly notes: readonly string[];
+}
+
 /** What `fix --json` prints. */
 export interface FixResult {
   /** The verdict on the patched set-up, which decides the exit code. */
@@ -127,6 +146,8 @@ export interface FixResult {
   /** Errors and failures first. */
   readonly left: readonly LeftFinding[];
   readonly runs: readonly FixRun[];
+  /** Only where no cure was found. */
+  readonly replacement?: FixReplacement;
   readonly notes: readonly string[];
   /** The path of index.html, which `--lint-only` does not write. */
   readonly page?: string;

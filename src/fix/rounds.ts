@@ -97,7 +97,11 @@ export async function runRounds(
     const rounds = (await extend(last)) ? null : await finish();
     if (rounds) return rounds;
     earlier.push(last);
-    if (last.report.verdict === 'error')
+    // An error of lint may be why the user's own files got no verdict.
+    const mayBeCured =
+      earlier.length === 1 &&
+      patch.changes.some(({ proposals }) => proposals.some((one) => one.isError));
+    if (last.report.verdict === 'error' && !mayBeCured)
       return { earlier, last: null, reviews: [requirePass(last)] };
     try {
       last = await runPatched(

@@ -5,14 +5,24 @@ import { shellWord } from '../model/text/shell-word.ts';
 import { answerLabels } from '../report/answers/answers.ts';
 import { briefFile } from '../report/brief.ts';
 import { assumptionLines } from '../report/text/assumptions.ts';
+import { diagnosticLines } from '../report/text/diagnostics-text.ts';
 import { fixLines, placeText } from '../report/text/fix-text.ts';
 import { plural } from '../report/text/plural.ts';
 import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
-import type { FixChange, FixPatch, FixResult, FixRun, LeftFinding } from './result.ts';
+import { needsNewClaims } from '../source/parts/hardened.ts';
+import type {
+  FixChange,
+  FixPatch,
+  FixReplacement,
+  FixResult,
+  FixRun,
+  LeftFinding,
+} from './result.ts';
 
 /** @param userFolder where the user will paste the command that applies the patch */
 export function fixResultLines(result: FixResult, userFolder = '.'): readonly Line[] {
   const { verdict, reasons, questions, changes, runs, left, notes, patch, cure, only } = result;
+  const { replacement } = result;
   const changesOf = (isCure: boolean): readonly Line[] =>
     changes.flatMap((change, index) =>
       change.isCure === isCure ? changeLines(change, index) : [],
@@ -36,6 +46,10 @@ export function fixResultLines(result: FixResult, userFolder = '.'): readonly Li
         .flatMap(({ id, message, fix }) =>
           labelled('  - ', `${id}${fix?.place ? ` (${fix.place.object})` : ''}: ${message}`),
         ),
+    ),
+    ...section(
+      replacementTitle,
+      replacement ? replacementTexts(replacement).flatMap((text) => labelled('  - ', text)) : [],
     ),
     ...section('Runs', runLines(runs)),
     ...notes.flatMap((note) => labelled('note: ', note)),
@@ -76,11 +90,31 @@ export function effectTexts({ patch, runs }: FixResult): readonly string[] {
 }
 
 /** What to do about a failure that no remedy has ended. */
-export function nextSteps({ runs, left }: FixResult): readonly string[] {
+export function nextSteps({ runs, left, replacement }: FixResult): readonly string[] {
   const failed = runs.findLast(({ verdict }) => verdict === 'fail');
   if (!failed || !left.some(({ source }) => source === 'cause')) return [];
   return [
     `read ${join(failed.reportDir, briefFile)}, edit your files, and judge the edit with fix --base HEAD`,
+    ...(replacement ? [`or move to ${replacement.path}, which passes, and needs new claims`] : []),
+  ];
+}
+
+export const replacementTitle = 'A replacement, which is no cure of your files';
+
+export function replacementTexts(replacement: FixReplacement): readonly string[] {
+  const { path, migration, reportDir, replaces, dropped, clients, notes } = replacement;
+  const ofClients = clients.map((one) => `this client must change: ${one}`);
+  return [
+    `${needsNewClaims}; where Redis already runs, read ${migration} first`,
+    `${path} has that set-up under your names, and passed the default faults in ${reportDir}`,
+    `add it to your files, and remove these from them: ${replaces.join(', ')}; keep the old claims until the data has moved`,
+    ...dropped.map((one) => `dropped: ${one}`),
+    ...(clients.length > 0
+      ? ofClients
+      : [
+          'the run found no client that must change, but it tries only the addresses in your files that lead to this Redis',
+        ]),
+    ...notes,
   ];
 }
 
@@ -187,9 +221,10 @@ function whyTexts(findings: FixChange['findings']): readonly string[] {
   });
 }
 
-function leftLines({ id, severity, message, whyLeft, fix }: LeftFinding): readonly Line[] {
+function leftLines({ id, severity, message, exits, whyLeft, fix }: LeftFinding): readonly Line[] {
   return [
     ...labelled('  - ', `${id}${severity === 'error' ? ' (error)' : ''}: ${message}`),
+    ...diagnosticLines(exits, '    '),
     ...(whyLeft ? labelled('    not patched: ', whyLeft) : []),
     ...fixLines(fix, '    '),
   ];

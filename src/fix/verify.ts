@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { freshInstall } from '../checker/structure/fresh-install.ts';
 import { UsageError } from '../model/errors.ts';
+import { cureId } from '../patch/build.ts';
 import { type PlannedUpgrade, upgradeFromBase } from '../run/upgrade-from-base.ts';
 import { upgradeRefusal } from '../source/upgrade/render-upgrade.ts';
 import { baseRun } from '../stored/failed-run.ts';
@@ -19,24 +20,31 @@ import {
   type RunPlan,
   reviewWithObjection,
   type Trial,
+  worstOf,
 } from '../trials/trial.ts';
 import { earlyUpgrade } from '../trials/upgrade-runs.ts';
 import type { FixInput } from './input.ts';
 import type { Patching } from './patching.ts';
+import { offerReplacement, replaceable, replacementRun, type Save } from './replacement/offer.ts';
+import type { OldSetup } from './replacement/old-setup.ts';
+import type { FixReplacement } from './result.ts';
 import { reviewRollout } from './rollout.ts';
 import { type PassedRound, type Plans, type Rounds, runRounds } from './rounds.ts';
 import { reviewOtherSettings } from './settings.ts';
+import { replacementTexts, replacementTitle } from './text.ts';
 
 export interface Verification extends Rounds {
   /** The last round passed, and answers the earlier ones. */
   readonly hasPassed: boolean;
   readonly trials: readonly Trial[];
+  readonly replacement?: FixReplacement;
 }
 
 export async function patchAndVerify(
   input: FixInput,
   patching: Patching,
   context: CommandContext,
+  save: Save,
 ): Promise<Verification> {
   const refusal = await upgradeRefusal(input.source.read, context.signal);
   if (refusal !== null) {
@@ -60,11 +68,17 @@ export async function patchAndVerify(
   // Any round may be the last, so its upgrade begins as soon as its fresh install stands.
   const runRound: RunPlan = async (head, plan) => {
     const [before] = trials;
-    const isEarly = hasRoom && before && hasStarted(before) && !needsMigration();
+    const isJudged = before && before.report.verdict !== 'error';
+    const isEarly = hasRoom && isJudged && hasStarted(before) && !needsMigration();
     const upgrade = isEarly && (await upgradeToDraft(input, plans, context.signal));
     return runAhead(head, plan, upgrade ? earlyUpgrade(upgrade, before) : null);
   };
   const rollOut = async (round: PassedRound): Promise<Review | null> => {
+    if (round.before.report.verdict === 'error')
+      return reviewWithObjection(
+        'pass',
+        'your own files got no verdict, so their upgrade was not tested',
+      );
     if (needsMigration()) return {};
     if (hasStarted(round.before)) return tryRollout(input, plans, round, run, context.signal);
     return {
@@ -72,14 +86,54 @@ export async function patchAndVerify(
     };
   };
   const reviews: Review[] = taken ? [{ notes: [takenOverText(taken)] }] : [];
-  const rounds = await runRounds(plans, patching, run, runRound, rollOut).finally(close);
+  const runAll = async () => {
+    const made = await runRounds(plans, patching, run, runRound, rollOut);
+    const old = lacksCure(input, made) && replaceable(input);
+    const withSeed = { ...input, plan: plans.original };
+    return { rounds: made, offer: old ? await offerReplacement(withSeed, old, run, save) : null };
+  };
+  const { rounds, offer } = await runAll().finally(close);
+  if (typeof offer === 'string') reviews.push({ notes: [offer] });
   const hasPassed = rounds.reviews.every(({ objections = [] }) => objections.length === 0);
   const [before] = rounds.earlier;
   if (before && rounds.last)
     reviews.push(reviewOtherSettings(patching.changes, before.servers, rounds.last.servers));
   if (rounds.rollout) reviews.push(rounds.rollout);
   for (const text of leftovers) reviews.push(reviewWithObjection('error', text));
-  return { ...rounds, hasPassed, trials, reviews: [...rounds.reviews, ...reviews, { notes }] };
+  return {
+    ...rounds,
+    hasPassed,
+    trials: trials.filter(({ name }) => name !== replacementRun),
+    reviews: [...rounds.reviews, ...reviews, { notes }],
+    ...(offer && typeof offer !== 'string' && { replacement: offer }),
+  };
+}
+
+/** Whether a fresh install passes neither without the whole cure nor with it. */
+function lacksCure({ only }: FixInput, { earlier, last, reviews }: Rounds): boolean {
+  const before = earlier[0] ?? last;
+  return (
+    (only === null || only.includes(cureId)) &&
+    (before?.report.verdict === 'fail' || before?.report.verdict === 'error') &&
+    reviews.some((one) => worstOf(one)?.verdict === 'fail')
+  );
+}
+
+/** The refusal of a set-up whose configuration is missing, with the replacement that needs none. */
+export async function refusalWithOffer(
+  refusal: UsageError,
+  input: FixInput,
+  old: OldSetup,
+  context: CommandContext,
+  save: Save,
+): Promise<UsageError> {
+  context.progress.say(`fix: ${refusal.message}`);
+  const series = { folder: input.plan.reportDir, expected: 1, writesPatch: false };
+  const { run, close } = openRuns(series, context);
+  const offer = await offerReplacement(input, old, run, save).finally(close);
+  const lines =
+    typeof offer === 'string' ? [offer] : [replacementTitle, ...replacementTexts(offer)];
+  return new UsageError([refusal.message, ...lines].join('\n  '));
 }
 
 /** @returns why the upgrade is refused, instead */

@@ -18,6 +18,7 @@ import { imageRules } from './rules/images.ts';
 import { lifecycleRules } from './rules/lifecycle.ts';
 import { impatientLivenessRule, livenessRules } from './rules/liveness.ts';
 import { misplacedValueRule } from './rules/misplaced-values.ts';
+import { peerAccessRule } from './rules/peer-access.ts';
 import { podIdentityRules } from './rules/pod-identity.ts';
 import { quotaRule } from './rules/quota.ts';
 import { readinessRules } from './rules/readiness.ts';
@@ -58,6 +59,7 @@ export const serverRules: readonly LintRule[] = [
   ...podIdentityRules,
   crashRule,
   noEffectRule,
+  peerAccessRule,
   apiAccessRule,
   memoryRequestRule,
   blockedDrainRule,

@@ -1,3 +1,4 @@
+import { tailorFix } from '../checker/fixes/tailor.ts';
 import { ignoredIds, ignoreEntries, ignoreLine } from '../kube/ignore-annotation.ts';
 import { objectName } from '../kube/manifest-source.ts';
 import { annotationSpot, placeOf } from '../kube/place.ts';
@@ -127,7 +128,11 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
   }
   for (const { id, fix, confirm, check } of previous.length > 0 ? releaseRules : []) {
     if (!context.hasBase && needsBase(id)) continue;
-    for (const { origin, severity, message, file } of check(release, oldRelease, predecessors)) {
+    for (const { origin, severity, message, file, summary = fix.summary } of check(
+      release,
+      oldRelease,
+      predecessors,
+    )) {
       const { object, path } = origin;
       const keys = reported.get(object) ?? new Set();
       if (keys.has(message)) continue;
@@ -141,7 +146,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
         severity,
         ...located(object),
         message,
-        fix: { ...fix, snippet, place },
+        fix: { ...tailorFix({ ...fix, summary }, null, null).fix, snippet, place },
         confirm,
       };
       (ignoredRules(object).includes(id) ? suppressed : findings).push(finding);
@@ -168,7 +173,7 @@ export function lintObjects(given: readonly KubeObject[], context: LintContext =
       id,
       ...located(object),
       ...problem,
-      fix: { ...fix, summary, snippet, place },
+      fix: { ...tailorFix({ ...fix, summary }, null, null).fix, snippet, place },
       confirm,
     };
     (isIgnored ? suppressed : findings).push(finding);

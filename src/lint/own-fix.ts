@@ -38,7 +38,15 @@ export function fixWriter(
     const ownText = snippet && { snippet: withCautions(snippet, correction ? [correction] : []) };
     return {
       fix: snippet === undefined ? fix : { summary: fix.summary, ...ownText },
-      proposal: correction && { source: 'lint', id, reason, workload, title, correction },
+      proposal: correction && {
+        source: 'lint',
+        id,
+        reason,
+        workload,
+        container: subject.container.name,
+        title,
+        correction,
+      },
     };
   };
 }

@@ -61,7 +61,7 @@ export interface LintedRelease extends SplitSource {
   readonly namespace?: string | undefined;
 }
 
-export interface ReleaseProblem extends Pick<Problem, 'origin' | 'message'> {
+export interface ReleaseProblem extends Pick<Problem, 'origin' | 'message' | 'summary'> {
   readonly severity: Severity;
   /** Where to edit, if not in the object. */
   readonly file?: Pick<Place, 'file' | 'line'> | null;

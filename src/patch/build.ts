@@ -24,6 +24,7 @@ export const rulesBehind: Readonly<Partial<Record<CauseId, readonly string[]>>> 
   'all-addresses-rewritten': ['address-rewrite-wrong'],
   'placeholder-address': ['address-rewrite-wrong', 'variable-not-expanded'],
   'peers-cannot-reach-announced-address': ['variable-not-expanded'],
+  'network-policy-blocks-peers': ['policy-parts-servers'],
   'no-replicas': ['cluster-too-small'],
   'replica-cannot-sync': ['masterauth-missing'],
   'sentinel-cannot-reach-master': ['sentinel-without-password'],

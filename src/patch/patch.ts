@@ -103,7 +103,12 @@ async function patchIn(
   // A guess gets no remedy of its own, but a finding of lint may still show the mistake behind it.
   const sure = checks.filter((one) => willBeTested || !isGuess(one));
   const causes = [...new Set(checks.flatMap(({ cause }) => cause?.id ?? []))];
-  const causesOf = (one: Proposal): string[] => causes.filter((id) => answersCause(one, id));
+  const causesOf = (one: Proposal): string[] =>
+    causes.filter(
+      (id) =>
+        answersCause(one, id) &&
+        checks.some(({ cause }) => cause?.id === id && isFor(one, cause.server)),
+    );
   const made = await buildPatch({
     draft,
     causes,
@@ -179,6 +184,14 @@ async function patchIn(
     }),
   };
   return { report, diff, draft, migration: migration && migrationMarkdown(migration) };
+}
+
+/** A correction of one container does not answer the crash of another. */
+function isFor(
+  { workload, container }: Proposal,
+  server: NonNullable<Finding['cause']>['server'],
+): boolean {
+  return !server || !container || (workload === server.workload && container === server.container);
 }
 
 function firstOfEach<T>(all: readonly T[], keyOf: (one: T) => string): T[] {

@@ -106,6 +106,8 @@ export interface Proposal {
   readonly reason: string;
   /** The name of the server's workload. */
   readonly workload: string;
+  /** The server's container, for a finding of lint. */
+  readonly container?: string;
   /** What the proposal changes, unless the correction has a title of its own. */
   readonly title: string;
   readonly correction: Correction;

@@ -18,6 +18,7 @@ import { verifyDataSet } from './data/verify.ts';
 import { recordServers } from './evidence/around-fault.ts';
 import { audit } from './evidence/audit.ts';
 import { keepLogsBeforeFault } from './evidence/collect-logs.ts';
+import { recordDeniedHello } from './evidence/denied-hello.ts';
 import { recordKeyspaces, takeControlSamples } from './evidence/keyspace.ts';
 import { campaign } from './fault/campaign.ts';
 import { runDrillJob } from './fault/drill-job.ts';
@@ -92,17 +93,19 @@ async function testDeployed(context: RunContext, watching: OutsideWatch): Promis
   });
   const observed = await phase(context, 'connect', () => connect(watching));
   using _dialling = dialAnnounced(observed, watching.isOutside);
-  const blameSelector = (error: unknown): never => {
-    if (error instanceof SetupBroken) refuseForeignSentinels(observed);
+  const diagnoseStart = async (error: unknown): Promise<never> => {
+    if (!(error instanceof SetupBroken)) throw error;
+    refuseForeignSentinels(observed);
+    await recordDeniedHello(observed);
     throw error;
   };
   const formedBy = await phase(context, 'form', () => form(observed)).catch((error: unknown) => {
     // A set-up that forms itself shows only now whether it is several.
     if (error instanceof SetupBroken) refuseUnjoinedSetups(observed);
-    return blameSelector(error);
+    return diagnoseStart(error);
   });
   const expectation = await phase(context, 'settle', () => awaitSettled(observed)).catch(
-    blameSelector,
+    diagnoseStart,
   );
   // The load goes wherever the servers and Sentinels point.
   await watching.check?.();

@@ -24,6 +24,8 @@ const reserveBytes = 2560 * 1024;
 
 /** These stay until a new patch replaces them, because the patched files yield no patch. */
 const patchFiles = ['fix.patch', 'cure.patch', 'migration.md'];
+/** A replacement stays likewise, also through a run of that very file. */
+const lastingFiles = [...patchFiles, 'replacement.yaml', 'replacement-migration.md'];
 
 export interface ReportFolder {
   readonly path: string;
@@ -76,7 +78,7 @@ export function checkReportFolder(path: string): void {
 }
 
 /**
- * Creates the folder, marks it as ours, removes our earlier files except for patches, and reserves
+ * Creates the folder, marks it as ours, removes our earlier files except for patches and a replacement, and reserves
  * space.
  * @param kept the names of the entries that stay
  * @throws UsageError when the folder cannot be created, WriteError when there is no space
@@ -90,7 +92,7 @@ export function openReportFolder(
   const full = resolve(path);
   try {
     claimFolder(full);
-    const stale = ownFiles(full).filter((name) => !patchFiles.includes(basename(name)));
+    const stale = ownFiles(full).filter((name) => !lastingFiles.includes(basename(name)));
     removeOwnFiles(full, outside(kept, stale));
   } catch (cause) {
     if (isNoRoom(cause)) throw new WriteError(full, cause);
@@ -123,7 +125,7 @@ export function makeWayForPatch(file: string): void {
 
 /** The files of a folder's report that move with it; those below `kept` and its patch do not. */
 export function movableFiles(folder: string, kept: string): string[] {
-  return outside([kept, reserve, ...patchFiles], ownFiles(folder));
+  return outside([kept, reserve, ...lastingFiles], ownFiles(folder));
 }
 
 function outside(entries: readonly string[], names: readonly string[]): string[] {

@@ -13,6 +13,15 @@ export function shellOn({ kubeconfig }: AuditedCluster, dir: string, script: str
 /** Runs the commands at the top of a hardened manifest, in a new namespace of its name. */
 export function installHardened(cluster: AuditedCluster, dir: string, name: string): void {
   const text = readFileSync(join(root, 'manifests', `${name}.yaml`), 'utf8');
+  installFile(cluster, dir, { name, text });
+}
+
+/** The same for any text with such commands. `first` runs before them. */
+export function installFile(
+  cluster: AuditedCluster,
+  dir: string,
+  { name, text, first = '' },
+): void {
   const [header = ''] = text.split(/^[^#]/m);
   // A node without a registry has only the image that the other tests use.
   writeFileSync(join(dir, `${name}.yaml`), text.replaceAll(/image: .*/g, 'image: redis:8.0'));
@@ -22,6 +31,7 @@ export function installHardened(cluster: AuditedCluster, dir: string, name: stri
     `kubectl create namespace ${name}
     kubectl label namespace ${name} pod-security.kubernetes.io/enforce=restricted
     kubectl config set-context --current --namespace ${name}
+    ${first}
     ${header.match(/(?<=^# {3}).*/gm)?.join('\n')}`,
   );
 }

@@ -218,7 +218,7 @@ test('availability and structure import nothing about counters', () => {
 });
 
 const readsMaxmemory =
-  /(remedy\/\w+|fix\/settings|server\/facts|keyspace|capacity|read-memory|read-profile|replica-differences|data-loss)\.ts$/;
+  /(remedy\/\w+|fix\/(replacement\/)?settings|server\/facts|keyspace|capacity|read-memory|read-profile|replica-differences|data-loss)\.ts$/;
 
 test('fault-specific logic stays in the fault’s file: no other layer tests its name', () => {
   const wrong = sources()
@@ -578,7 +578,7 @@ test('no other code writes a file', () => {
   ]);
   // These write private copies, caches and state, which nobody is shown.
   const isPrivate =
-    /^(change\/base\/|kube\/helm\/|patch\/draft|platform\/(private-folder|program-download)|provider\/|run\/(client-package|undo)\/|source\/render\/|stored\/failed-run)/;
+    /^(change\/base\/|fix\/replacement\/offer|kube\/helm\/|patch\/draft|platform\/(private-folder|program-download)|provider\/|run\/(client-package|undo)\/|source\/render\/|stored\/failed-run)/;
   expect(filesWith(onHost, writes).filter((file) => !isPrivate.test(file))).toEqual(
     [...output, ...usersFiles].sort(),
   );

@@ -5,7 +5,7 @@ import { causes } from '../../report/html/first-screen.ts';
 import { beforeAndAfter, box, type Overview } from '../../report/html/overview-page.ts';
 import { escapedCell as cell, joinBlocks } from '../../report/markdown.ts';
 import { assumptionLines } from '../../report/text/assumptions.ts';
-import { placeText } from '../../report/text/fix-text.ts';
+import { furtherTries, placeText } from '../../report/text/fix-text.ts';
 import { plural } from '../../report/text/plural.ts';
 import { type Line, labelled, verdictTones } from '../../report/text/terminal-lines.ts';
 import { differenceTable } from '../change-page.ts';
@@ -65,6 +65,8 @@ function listsOf(result: CureResult) {
     Notes: notes.filter((one) => !warnings.includes(one)),
     'Not proven': answer === 'cured' || answer === 'cured-on-install' ? [unproven] : [],
     'Read next': result.brief === null ? [] : [result.brief],
+    'Or else':
+      answer === 'not-cured' && failures.some(({ state }) => state === 'old') ? [furtherTries] : [],
   };
 }
 

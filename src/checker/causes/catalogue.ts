@@ -4,7 +4,7 @@ import { applicationChecks } from '../../model/verdict/subject.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
 import { repeatedErrorText } from '../diagnostics/repeated-errors.ts';
 import { fixOf, variantOf, withHardened } from '../fixes/fix.ts';
-import { isNoFix, noFixSummary, waitsForSentinels } from '../fixes/gate.ts';
+import { isNoFix, noFix } from '../fixes/gate.ts';
 import { type Cause, symptomsOfKind } from './cause.ts';
 import type { CauseContext } from './context.ts';
 import { dataLossCauses, isOfLostData } from './data/data-loss.ts';
@@ -143,9 +143,10 @@ export function withCause(given: Finding, context: CauseContext): Finding {
       repeatedErrorText(repeats.filter(({ part }) => part !== 'other')) ??
       repeatedErrorText(repeats);
     const observed = finding.observed + (logged === null ? '' : `; ${logged}`);
-    const fix = withHardened({ summary: noFixSummary() }, context);
+    const bare = noFix({ condition: 'unknown-cause' });
+    const fix = withHardened(bare, context);
     const isOfRedis = !finding.client && !applicationChecks.includes(id);
-    const hasPointer = isOfRedis && fix.summary !== noFixSummary();
+    const hasPointer = isOfRedis && fix !== bare;
     return { ...finding, observed, why: unknownCause, ...(hasPointer && { fix }) };
   }
   const { cause, detail } = first;
@@ -154,6 +155,7 @@ export function withCause(given: Finding, context: CauseContext): Finding {
   const said = detail ? `${cause.explanation}. ${detail}` : cause.explanation;
   // Every output shows this text, so none can state a guess as a fact.
   const explanation = toDecide ? `A guess: ${said}. To decide, ${toDecide}` : said;
+  const server = cause.server?.(context);
   const alternatives = others.flatMap(({ cause: other }) => {
     const { summary, remedy } = fixFor(other, symptoms, context);
     const isNew = remedy && remedy.id !== fix.remedy?.id;
@@ -164,6 +166,7 @@ export function withCause(given: Finding, context: CauseContext): Finding {
     cause: {
       id: cause.id,
       ...(toDecide ? { confidence: 'guess', toDecide } : { confidence: 'shown' }),
+      ...(server && { server }),
       ...(alternatives.length > 0 && { alternatives }),
     },
     why: `${explanation}. ${fix.summary}`,
@@ -213,7 +216,7 @@ export function withSharedCause(finding: Finding, all: readonly Finding[]): Find
 
 /** Asking the Sentinels helps only once they have a master. */
 function sentinelsBehind({ fix, faultId }: Finding, all: readonly Finding[]): Finding | undefined {
-  if (!fix || !waitsForSentinels(fix)) return undefined;
+  if (fix?.withheld !== 'broken-part') return undefined;
   return ['promotion', 'sentinels-agree', 'no-ghosts']
     .flatMap((check) => all.filter((one) => one.id === check && one.faultId === faultId))
     .find((one) => one.fix && !isNoFix(one.fix));

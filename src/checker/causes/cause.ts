@@ -38,6 +38,10 @@ interface CauseBody {
   detail?(context: CauseContext): string | null;
   /** The evidence of a match that no pod's state shows. It leads the finding's diagnostics. */
   seen?(context: CauseContext, symptoms: readonly Symptom[]): readonly Diagnostic[];
+  /** The one container that the cause is about, where another may fail for a reason of its own. */
+  server?(
+    context: CauseContext,
+  ): { readonly workload: string; readonly container: string } | undefined;
   /** What to change, whatever else the evidence says. The docs and `explain` show it. */
   readonly fix: Advice;
   /** The fix without the remedies that this run's evidence rules out; null when it rules out none. */

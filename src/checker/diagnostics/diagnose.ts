@@ -30,5 +30,6 @@ function diagnosisOf(run: RunIndex, fault: IndexedFault | null): Diagnosis {
     errors: fault ? countedErrors(run.events, fault) : [],
     addresses: foreignAddresses(world),
     repeats: repeatedErrorsIn(world, events, watched),
+    deniesHello: ofKind(events, 'hello-denied').map(({ pod }) => pod),
   };
 }

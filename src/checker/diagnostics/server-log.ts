@@ -5,6 +5,7 @@ import { withoutPrefix } from '../../expectations/log-lines.ts';
 import { refusalsIn, type StartRefusal } from '../../expectations/start-refusals.ts';
 import { isNeedlessPassword } from '../../expectations/workloads/redis-error.ts';
 import { redisConf } from '../../model/verdict/fix.ts';
+import { directiveTable, versionsByDirective } from '../../redis/versions.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import {
   type Advice,
@@ -39,6 +40,10 @@ interface Refused {
 
 function reason(text: string, summary: string, rest: Partial<Advice> = {}): LoggedReason {
   return { text, advice: { summary, at: inWorkload, ...rest } };
+}
+
+function isInEveryVersion(directive: string): boolean {
+  return versionsByDirective.get(directive)?.length === Object.keys(directiveTable.versions).length;
 }
 
 const unresolvedHost = 'cannot resolve a host name in its configuration';
@@ -127,7 +132,9 @@ const reasons: Readonly<Record<StartRefusal, (refused: Refused) => LoggedReason>
   directive: ({ directive, isSentinel }) =>
     reason(
       `refuses the directive ${directive}`,
-      `Correct the name or the arguments of ${directive}, as the log says, or remove it if this version does not have it`,
+      isInEveryVersion(directive)
+        ? `Correct the arguments of ${directive}, as the log says`
+        : `Correct the name or the arguments of ${directive}, as the log says, or remove it if this version does not have it`,
       {
         at: [
           `directive ${directive}`,
@@ -213,6 +220,7 @@ export function syncRefusal(lines: readonly string[]): LoggedReason | null {
       text: 'is disconnected by its master for exceeding the output buffer limit',
       advice: {
         summary: 'Raise the output buffer limit for replicas above the writes during a full sync',
+        precondition: 'shown',
         snippet: redisConf('client-output-buffer-limit replica 1gb 512mb 120'),
         at: ['directive client-output-buffer-limit', ...inConfig],
       },

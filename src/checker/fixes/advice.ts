@@ -1,4 +1,6 @@
 import type { Anchor } from '../../model/event/places.ts';
+import type { ServerSettings } from '../../model/event/settings.ts';
+import type { ServerFacts } from '../../model/server-facts.ts';
 import type { Place, Snippet } from '../../model/verdict/fix.ts';
 import type { Remedy } from '../../remedy/remedy.ts';
 
@@ -14,12 +16,26 @@ export type Variant = keyof typeof variants;
 
 export type SuggestedFlag = '--probe' | '--only-redis' | '--data' | '--beside';
 
+/**
+ * Null if the fix may be printed, and otherwise what the set-up has already.
+ * @param reported the settings of each of the server's pods, if a run has read them
+ */
+export type Precondition = (
+  server: ServerFacts,
+  reported: readonly ServerSettings['settings'][],
+) => string | null;
+
 /** A fix as a catalogue has it, for any set-up. */
 export interface GeneralFix {
   /** One sentence without a final period. */
   readonly summary: string;
   readonly remedy?: Remedy | null;
-  /** What is left to try where the remedy is in force. Without it, no fix is known there. */
+  /**
+   * For a fix that names a setting and has no remedy to check it. `shown`: the finding's own evidence
+   * is that the set-up lacks what the fix asks for. `asks-to-look`: the fix changes nothing.
+   */
+  readonly precondition?: Precondition | 'shown' | 'asks-to-look';
+  /** What is left to try where the fix is in force. Without it, no fix is known there. */
   readonly rest?: string;
   /** An example to adapt, for a change that has no remedy. */
   readonly snippet?: Snippet | null;

@@ -2,7 +2,7 @@ import type { AnchoredPlace, DeclaredFacts, PlacesEvent } from '../../model/even
 import { workloadOf } from '../../model/kube/pod.ts';
 import { hasChart, isShipped } from '../../model/plan.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
-import { hardenedLink } from '../../model/text/manual-link.ts';
+import { replacementHint } from '../../model/text/manual-link.ts';
 import type { Fix, Place } from '../../model/verdict/fix.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { podUidOf } from '../../topology/state.ts';
@@ -10,9 +10,15 @@ import { supportingWorkloads } from '../applications/connections/reconnections.t
 import { workloadsServingProbe } from '../applications/probes/serving-workloads.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { hasPassword } from '../structure/auth.ts';
-import type { Advice, SuggestedFlag, Variant } from './advice.ts';
+import {
+  type Advice,
+  inScript,
+  inSentinelScript,
+  type SuggestedFlag,
+  type Variant,
+} from './advice.ts';
 import { isNoFix } from './gate.ts';
-import { type RecordedSetup, remedyOf, tailoredAdvice } from './tailor.ts';
+import { forDifference, type RecordedSetup, remedyOf, tailoredAdvice } from './tailor.ts';
 import { forLibraryInUse, type LibraryUser } from './timeout-advice.ts';
 
 /** What a run adds to the catalogue's advice. */
@@ -110,11 +116,7 @@ export function variantOf(general: Advice, context: FixContext): Advice {
 /** Where no fix is known, the way out of a hand-written Sentinel or Cluster is a tested one. */
 export function withHardened(fix: Fix, { isHandWritten, topologyVariant }: FixContext): Fix {
   if (!isNoFix(fix) || !isHandWritten || !topologyVariant) return fix;
-  const link = hardenedLink(modeOfVariant[topologyVariant]);
-  return {
-    ...fix,
-    summary: `${fix.summary}; you can compare with, or move to, the hardened set-up ${link}`,
-  };
+  return { ...fix, summary: `${fix.summary}; ${replacementHint}` };
 }
 
 /** The variant of the advice that fits the set-up, with its place. */
@@ -122,10 +124,14 @@ export function fixOf(general: Advice, context: FixContext): Fix {
   const [advice, { topologyVariant }] = [variantOf(general, context), context];
   const { ifGiven } = advice;
   const { summary } = ifGiven && context.given?.[ifGiven.flag] ? ifGiven : advice;
-  const place = advice.place ?? placeOf(advice, context);
+  const difference = forDifference(advice, context);
+  const at = advice.at[0]?.startsWith('sentinel') ? inSentinelScript : inScript;
+  const place = advice.place ?? placeOf(difference ? { ...advice, at } : advice, context);
   const mode = topologyVariant ? modeOfVariant[topologyVariant] : 'single';
   const tuned = forLibraryInUse({ ...advice, summary }, context.libraryUsers ?? [], mode);
   const remedy = remedyOf(advice, context);
+  if (difference)
+    return { summary: difference, ...(place && { place }), ...(remedy && { remedy }) };
   const { fix, withheld } = tailoredAdvice(tuned, context);
   // A remedy that is left beside a withheld fix is the advice's second one.
   const own = withheld && remedy && advice.otherwise ? { summary: advice.otherwise.title } : fix;

@@ -2,6 +2,7 @@
 
 import type { ServerSettings } from '../../model/event/settings.ts';
 import { allowsNoEviction, type ServerFacts } from '../../model/server-facts.ts';
+import type { Fix } from '../../model/verdict/fix.ts';
 import { isBefore } from '../../redis/versions.ts';
 import { directiveName } from '../../remedy/directives.ts';
 import { versionForGoal, versionForSnippet } from '../../remedy/needed-version.ts';
@@ -22,43 +23,56 @@ export interface Candidate extends RunFacts {
 }
 
 export interface Withheld {
-  readonly condition: 'in-force' | 'broken-part' | 'version' | 'dependent';
+  readonly condition: NonNullable<Fix['withheld']>;
   /** Completes "No fix is known: …". */
-  readonly reason: string;
+  readonly reason?: string;
 }
-
-const noFix = 'No fix is known';
 
 /** Null for a fix that may be printed. */
 export function whyWithheld(candidate: Candidate): Withheld | null {
-  return inForce(candidate) ?? brokenPart(candidate) ?? tooNew(candidate) ?? dependent(candidate);
+  return (
+    unmet(candidate) ??
+    inForce(candidate) ??
+    brokenPart(candidate) ??
+    tooNew(candidate) ??
+    dependent(candidate)
+  );
 }
 
 /** What is printed in place of a withheld fix. */
-export function withheldSummary({ rest }: GeneralFix, { condition, reason }: Withheld): string {
-  return condition === 'in-force' && rest ? `${rest}; ${reason}` : noFixSummary(reason);
+export function withheldFix({ rest }: GeneralFix, withheld: Withheld): Fix {
+  const { condition, reason } = withheld;
+  return condition === 'in-force' && rest ? { summary: `${rest}; ${reason}` } : noFix(withheld);
 }
 
-export function noFixSummary(reason?: string): string {
-  return reason ? `${noFix}: ${reason}` : noFix;
+export function noFix({ condition, reason }: Withheld): Fix {
+  return { summary: `No fix is known${reason ? `: ${reason}` : ''}`, withheld: condition };
 }
 
-export function isNoFix({ summary }: { readonly summary: string }): boolean {
-  return summary.startsWith(noFix);
+export function isNoFix({ withheld }: Fix): boolean {
+  return withheld !== undefined;
 }
 
-/** The settings that the pods of this server reported. */
+function unmet({ general: { precondition }, server, reported }: Candidate): Withheld | null {
+  if (typeof precondition !== 'function' || !server) return null;
+  const reason = precondition(
+    server,
+    reportsOf(server, reported).map(({ settings }) => settings),
+  );
+  return reason === null ? null : { condition: 'in-force', reason };
+}
+
+/** What the pods of this server reported. */
 function reportsOf(
   { kind, workload }: ServerFacts,
   reported: readonly ServerSettings[] = [],
-): readonly ServerSettings['settings'][] {
+): readonly ServerSettings[] {
   return reported
     .filter((one) => one.workload === workload.name)
-    .filter(({ role }) => (role === 'sentinel') === (kind === 'sentinel'))
-    .map(({ settings }) => settings);
+    .filter(({ role }) => (role === 'sentinel') === (kind === 'sentinel'));
 }
 
-function hasLine(settings: ServerSettings['settings'], line: string): boolean {
+function hasLine({ settings }: ServerSettings, line: string): boolean {
   return Object.entries(settings).some((words) => words.join(' ') === line);
 }
 
@@ -66,9 +80,9 @@ function inForce({ correction, reported, server }: Candidate): Withheld | null {
   const { goals = [], inForce: own, lines: given = [], caveat } = correction ?? {};
   if (goals.length === 0) {
     // A script or a file that lint cannot read may override the manifests.
-    const switches = given.filter((line) => line.endsWith(' yes') || line.endsWith(' no'));
-    const isRefuted = (pod: ServerSettings['settings']) =>
-      switches.some((line) => directiveName(line) in pod && !hasLine(pod, line));
+    const switches = given.filter(isSwitch);
+    const isRefuted = (pod: ServerSettings) =>
+      switches.some((line) => directiveName(line) in pod.settings && !hasLine(pod, line));
     if (!own || (server && reportsOf(server, reported).some(isRefuted))) return null;
     return { condition: 'in-force', reason: `the manifests have ${own} already` };
   }
@@ -83,12 +97,36 @@ function inForce({ correction, reported, server }: Candidate): Withheld | null {
   return lines.length === goals.length ? { condition: 'in-force', reason } : null;
 }
 
+/** Says which pods lack a value of the correction that the files or another pod have; else null. */
+export function differenceBehind({
+  correction,
+  reported,
+  server,
+}: Omit<Candidate, 'general'>): string | null {
+  const pods = server ? reportsOf(server, reported) : [];
+  const written = correction?.goals?.length ? [] : (correction?.lines ?? []);
+  const wanted = (correction?.goals ?? []).flatMap((goal) =>
+    goal.kind === 'setting' && goal.server === server ? `${goal.name} ${goal.value}` : [],
+  );
+  // A server reports a switch as it is written, and a size or a name in its own way.
+  for (const line of [...written, ...wanted].filter(isSwitch)) {
+    const name = directiveName(line);
+    const lacking = pods.filter((pod) => name in pod.settings && !hasLine(pod, line));
+    const having = pods.find((pod) => hasLine(pod, line));
+    const holder = written.includes(line) ? 'the manifests have' : having && `${having.pod} has`;
+    if (!lacking[0] || !holder) continue;
+    const who = `${lacking.map(({ pod }) => pod).join(', ')} ${lacking.length === 1 ? 'runs' : 'run'}`;
+    return `${who} with ${name} ${lacking[0].settings[name]}, although ${holder} ${line}`;
+  }
+  return null;
+}
+
+function isSwitch(line: string): boolean {
+  return line.endsWith(' yes') || line.endsWith(' no');
+}
+
 const lostSentinels =
   'the usual one asks the Sentinels, which name no master that answers, so correct that first';
-
-export function waitsForSentinels({ summary }: { readonly summary: string }): boolean {
-  return summary.startsWith(noFixSummary(lostSentinels));
-}
 
 function brokenPart({ general, areSentinelsLost }: Candidate): Withheld | null {
   return general.remedy?.asksSentinels && areSentinelsLost

@@ -5,6 +5,7 @@ import type { Advice } from './advice.ts';
 export const restartOnChange: Advice = {
   summary:
     'Put a checksum of the ConfigMap or Secret into the pod template of each workload that reads it, or have the running pods reload it',
+  precondition: 'shown',
   snippet: yaml(
     "# in the pod template's metadata",
     'annotations:',

@@ -21,6 +21,7 @@ export const rewriteAddress: Advice = {
 
 export const addReplica: Advice = {
   summary: 'Give the master replicas, and wait until they are in sync',
+  precondition: 'shown',
   snippet: redisConf('# on each replica', 'replicaof redis-0.redis 6379'),
   at: inWorkload,
   inCluster: {

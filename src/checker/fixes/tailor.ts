@@ -6,7 +6,13 @@ import { summaryOf, withCautions } from '../../remedy/cautions.ts';
 import { dataServerOf, labelMap, sentinelOf } from '../../remedy/forms.ts';
 import { type Correction, namedFirst, type OwnSetup } from '../../remedy/remedy.ts';
 import type { Advice, GeneralFix } from './advice.ts';
-import { type RunFacts, type Withheld, whyWithheld, withheldSummary } from './gate.ts';
+import {
+  differenceBehind,
+  type RunFacts,
+  type Withheld,
+  whyWithheld,
+  withheldFix,
+} from './gate.ts';
 
 /** The fix as the catalogue has it. */
 export function exampleFix({ summary, remedy, snippet }: GeneralFix): Fix {
@@ -33,7 +39,7 @@ export function tailorFix(
   seen: RunFacts = {},
 ): TailoredFix {
   const withheld = whyWithheld({ ...seen, general, server: setup?.server, correction });
-  if (withheld) return { fix: { summary: withheldSummary(general, withheld) }, withheld };
+  if (withheld) return { fix: withheldFix(general, withheld), withheld };
   const { snippet } = exampleFix(general);
   const summary = summaryOf(general.summary, correction ?? {});
   const hasChange = !correction || correction.showsExample || correction.goals?.length;
@@ -61,6 +67,20 @@ export function tailoredAdvice(advice: Advice, recorded: RecordedSetup): Tailore
   // A fix that is right for one server only could be pasted into another.
   const isAgreed = new Set(all.map(({ fix }) => JSON.stringify(fix))).size === 1;
   return (isAgreed && all[0]) || tailorFix(advice, null, null, recorded);
+}
+
+/** Where the files have what the advice asks for and a server lacks it, that difference is to be corrected. */
+export function forDifference(advice: Advice, recorded: RecordedSetup): string | null {
+  for (const setup of setupsFor(advice, recorded)) {
+    const correction = advice.remedy?.write(setup) ?? null;
+    const difference = differenceBehind({ ...recorded, server: setup.server, correction });
+    if (!difference) continue;
+    const hazard = correction?.migration
+      ? `; plan the rollout, because ${correction.migration.reason}`
+      : '';
+    return `${difference}. Let the start script give that setting to every server, whichever role it starts in${hazard}`;
+  }
+  return null;
 }
 
 /** The advice's remedy, with the servers for which it has goals or a question. */

@@ -153,6 +153,7 @@ const entries = {
     fix: {
       summary:
         "Make the Service's targetPort, or the containerPort that it names, the port on which the server listens",
+      precondition: 'shown',
       at: [],
     },
   },
@@ -208,6 +209,7 @@ const entries = {
     fix: {
       summary:
         "Correct the command that failed; if it needs the Sentinel in its own pod, which stops meanwhile, ask another pod's Sentinel, or give that container a preStop hook that waits for the handover",
+      precondition: 'shown',
       // The hook may belong to any container of the pod.
       at: inWorkload,
     },
@@ -296,6 +298,7 @@ const entries = {
     fix: {
       summary:
         "Let an error from Redis fail one request, and neither the app's process nor its liveness probe",
+      precondition: 'shown',
       snippet: snippets.appProbe('liveness'),
       at: ['app-workload'],
     },

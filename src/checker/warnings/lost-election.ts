@@ -18,6 +18,7 @@ export const lostElection: WarningEntry = {
   fix: {
     summary:
       "If that delay is too long, lower Sentinel's failover-timeout, but keep it above the time of a full sync",
+    precondition: 'shown',
     at: atSentinelSetting('failover-timeout'),
   },
 };

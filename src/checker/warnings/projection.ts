@@ -57,6 +57,7 @@ export const projectionWarnings = {
     detect: projectionDetector(syncAgainstOutputBuffer),
     fix: {
       summary: 'Raise the output buffer limit for replicas above the writes during a full sync',
+      precondition: 'shown',
       snippet: redisConf('client-output-buffer-limit replica 1gb 512mb 120'),
       // The directive has a line for each class of clients.
       at: inConfig,

@@ -233,6 +233,7 @@ export const serverWarnings = {
     fix: {
       summary:
         'Keep a copy of the snapshot, start from it with appendonly no, run CONFIG SET appendonly yes, and turn appendonly on in the configuration once that rewrite has ended',
+      precondition: 'shown',
       at: atSetting('appendonly'),
     },
   },

@@ -77,6 +77,7 @@ export function servicesWithoutListener({ events }: RunIndex): readonly Occurren
 export const readySooner: Advice = {
   summary:
     "Lower initialDelaySeconds and periodSeconds of the probe that keeps the server's pod from being ready",
+  precondition: 'shown',
   at: ['server-readiness-delay', ...inWorkload],
   inVictim: true,
 };

@@ -4,6 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { objectName } from '../../kube/manifest-source.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { isCustomResource } from '../../kube/scope.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { isHardened, needsNewClaims } from '../../source/parts/hardened.ts';
 import { allObjects, destructiveWorkloads, indexWhole } from '../../source/select/left-out.ts';
 import { isBatch } from '../../source/select/object-facts.ts';
 import { podTexts } from '../../source/select/pod-texts.ts';
@@ -78,6 +80,7 @@ function claimsLeftBehind(release: LintedRelease, previous: LintedRelease): Rele
       : ', so the data is left behind';
     return {
       origin: { object, path: ['metadata', 'name'] },
+      ...(movesToHardened(object, release, previous) && { summary: hardenedMove }),
       severity: isCache || mayBeCopy ? 'warning' : 'error',
       message: `${name} of the release before has its data on claim ${unmounted(server).join(' or ')}${namespace ? ` in namespace ${namespace}` : ''}, which this release does not mount${fate}`,
     };
@@ -105,6 +108,7 @@ function removedLastCopy(release: LintedRelease, previous: LintedRelease): Relea
   return [
     {
       origin: { object, path: ['metadata', 'name'] },
+      ...(movesToHardened(object, release, previous) && { summary: hardenedMove }),
       // Any restart of a lone pod loses as much.
       severity: old.namespace.onlyServer ? 'warning' : 'error',
       message: `${objectName(old.workload)} of the base keeps its data only in its pods, and this change removes it, so the data ends with them`,
@@ -195,11 +199,50 @@ function refusedChanges(release: LintedRelease, previous: LintedRelease): Releas
       ];
       return {
         origin: { object, path },
+        ...adviceOnRefusal(object, release, previous),
         severity: doubts.length > 0 ? 'warning' : 'error',
         message: `${message}${within}, so the API server refuses this update${doubts.join(', and')}`,
       };
     });
   });
+}
+
+/** What recreating the object does to the data depends on its kind. */
+function adviceOnRefusal(
+  object: KubeObject,
+  release: LintedRelease,
+  previous: LintedRelease,
+): Pick<ReleaseProblem, 'summary'> {
+  if (movesToHardened(object, release, previous)) return { summary: hardenedMove };
+  const how = recreation(
+    object,
+    release.servers.some(({ workload }) => workload === object),
+  );
+  return { summary: `Keep the old value; ${how}` };
+}
+
+function recreation({ kind }: KubeObject, runsServer: boolean): string {
+  if (kind === 'PersistentVolumeClaim' || kind === 'PersistentVolume')
+    return 'deleting this object can delete its data, so for another value create one with a new name, and copy the data';
+  if (kind === 'StatefulSet')
+    return 'if you recreate it yourself with kubectl delete --cascade=orphan, which keeps its pods and claims as they are, suppress this rule';
+  const loss = runsServer
+    ? ', which stops all its pods and loses the data that no claim holds'
+    : '';
+  return `if you recreate the object yourself${loss}, suppress this rule`;
+}
+
+const hardenedMove = `${needsNewClaims}. Take a copy, remove the old workload but not its claims, and copy the data in; with that planned, suppress this rule`;
+
+function movesToHardened(
+  workload: KubeObject,
+  release: LintedRelease,
+  previous: LintedRelease,
+): boolean {
+  return (
+    release.servers.some((one) => one.workload === workload && isHardened(one)) &&
+    !previous.servers.some(isHardened)
+  );
 }
 
 export const releaseRules: readonly ReleaseRule[] = [
@@ -320,7 +363,7 @@ export const releaseRules: readonly ReleaseRule[] = [
     },
     fix: {
       summary:
-        'Keep the old value; if you recreate the object yourself (a StatefulSet with kubectl delete --cascade=orphan, which keeps its pods and claims as they are), suppress this rule',
+        'Keep the old value; the finding says what recreating an object of that kind does to the data',
     },
     confirm: 'kubectl apply --dry-run=server -f NEW_MANIFESTS',
     of: 'release',

@@ -111,7 +111,7 @@ function listIn(answer: AskReply | undefined): readonly unknown[] | null {
 }
 
 /** The distinct values of one field in a list of `[field, value, …]` entries. */
-function namesIn(answer: AskReply | undefined, field: string): readonly string[] | null {
+export function namesIn(answer: AskReply | undefined, field: string): readonly string[] | null {
   const names = listIn(answer)?.flatMap((entry) => {
     const pairs: readonly unknown[] = Array.isArray(entry) ? entry : [];
     const at = pairs.findIndex((name, index) => index % 2 === 0 && name === field);

@@ -3,7 +3,17 @@
  * fail, but can rule out that a slow host did.
  */
 export type DiagnosticEvent =
-  LogExcerptEvent | KubeWarningEvent | LivenessRestartsEvent | RepeatedErrorsEvent;
+  | LogExcerptEvent
+  | KubeWarningEvent
+  | LivenessRestartsEvent
+  | RepeatedErrorsEvent
+  | HelloDeniedEvent;
+
+/** A server's ACL LOG shows that it has denied the channel through which Sentinels find each other. */
+interface HelloDeniedEvent {
+  readonly kind: 'hello-denied';
+  readonly pod: string;
+}
 
 /** How often a liveness probe has had a container restarted in this run so far. */
 interface LivenessRestartsEvent {

@@ -81,6 +81,12 @@ export const finding = object('What one check found', {
         oneOf(['shown', 'guess'], 'Whether the evidence shows the cause, or merely fits it'),
       ),
       toDecide: optional(text('For a guess: what would decide')),
+      server: optional(
+        object('The one container that it is about; left out for most causes', {
+          workload: text('Name of its workload'),
+          container: text('Name of the container'),
+        }),
+      ),
       alternatives: optional(
         list(
           object('A further cause that fits', {

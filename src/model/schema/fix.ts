@@ -42,6 +42,12 @@ export const fix = object('What to change', {
   snippet: optional(snippet),
   place: optional(place),
   remedy: optional(remedy),
+  withheld: optional(
+    oneOf(
+      ['in-force', 'broken-part', 'version', 'dependent', 'refuted', 'unknown-cause'],
+      'Why no fix is known; left out when the summary has one',
+    ),
+  ),
 });
 
 const verification = object('With --verify-fix: the same run on the patched manifests', {

@@ -11,6 +11,5 @@ export function manualLink(kind: keyof typeof pages, id: string): string {
   return `${release}/docs/${pages[kind]}#${id.replaceAll(/[^a-z0-9-]/g, '')}`;
 }
 
-export function hardenedLink(topology: string): string {
-  return `${release}/manifests/${topology}-hardened.yaml`;
-}
+export const replacementHint =
+  'the command fix offers the hardened set-up under your own names, as a replacement';

@@ -11,6 +11,8 @@ export interface Diagnosis {
   readonly errors: readonly CountedError[];
   readonly addresses: readonly ForeignAddress[];
   readonly repeats?: readonly RepeatedError[];
+  /** The pods whose servers have denied the Sentinels their channel. */
+  readonly deniesHello?: readonly string[];
 }
 
 /** An error line that one container logged again and again. */

@@ -11,13 +11,13 @@ const howToFollow =
 const whenToGoBack =
   '**If you have not yet deleted, held or applied anything, Redis still has its data: only start the writers again.** Otherwise these steps return to the old files, with the data as it was saved above. If the writers have run since, first repeat the steps from "Suspend Flux or Argo CD" to the check after the copy.';
 
-export function migrationMarkdown(migration: Migration): string {
+export function migrationMarkdown(migration: Migration, file = 'fix.patch'): string {
   const { reasons, traps, summary, isTested, steps, wayBack } = migration;
   const list = (items: readonly string[]): string =>
     items.map((item) => `- ${escapedCell(item)}.`).join('\n');
   const blocks = [
-    '# Migration for fix.patch',
-    'A new installation needs none of this. Where Redis already runs, **do not merge or deploy the patch ahead of its migration,** for these reasons:',
+    `# Migration for ${file}`,
+    `A new installation needs none of this. Where Redis already runs, **do not merge or deploy ${file.endsWith('.patch') ? 'the patch' : 'that file'} ahead of its migration,** for these reasons:`,
     list(reasons),
     ...(traps.length > 0 ? ['## Known traps', list(traps)] : []),
     '## Steps',

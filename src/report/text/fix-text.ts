@@ -76,13 +76,17 @@ const outcomes = {
   error: 'The fix is not verified: the run with the patch ended with an error',
 } as const;
 
+export const furtherTries =
+  'The plain command fix tries further remedies, and offers a replacement for hand-written Sentinels or a Cluster.';
+
 /** Whether the patch works, in sentences. */
 function verificationText(verification: Verification | undefined): string {
   if (!verification)
     return 'It is not tested. To test it and its rollout, replace "run" in your command with "fix --only cure".';
   const { verdict, reasons, reportDir } = verification;
   const why = verdict === 'pass' || !reasons[0] ? '' : ` (${reasons[0]})`;
-  return `${outcomes[verdict]}${why}.${reportDir ? ` Its report is in ${reportDir}/.` : ''}`;
+  const next = verdict === 'fail' ? ` ${furtherTries}` : '';
+  return `${outcomes[verdict]}${why}.${reportDir ? ` Its report is in ${reportDir}/.` : ''}${next}`;
 }
 
 /** What a partial patch leaves; nothing once a run has shown that those failures went with the rest. */

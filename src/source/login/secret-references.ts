@@ -3,12 +3,13 @@ import { containersIn } from '../../kube/resolved/containers.ts';
 import type { Reference } from '../../kube/resolved/references.ts';
 import { keysOf, referencesOf } from '../../kube/resolved/references.ts';
 import { isCustomResource } from '../../kube/scope.ts';
-import { InfrastructureError } from '../../model/errors.ts';
+import { InfrastructureError, type UsageError } from '../../model/errors.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import type { Provider } from '../../provider/provider.ts';
+import { serversOf } from '../server/server.ts';
 import type { Where } from '../source.ts';
 import { secretsText } from './secret.ts';
 
@@ -108,19 +109,52 @@ const suppliedConfigMaps = [
   'istio-ca-root-cert',
 ];
 
-export function requireConfigMaps(objects: readonly KubeObject[], supply: Supply): void {
-  const missing = neverCreated('ConfigMap', objects, supply).find(
+type Missing = ReturnType<typeof neverCreated>[number];
+
+function missingConfigMaps(objects: readonly KubeObject[], supply: Supply): readonly Missing[] {
+  return neverCreated('ConfigMap', objects, supply).filter(
     ({ name }) => !suppliedConfigMaps.includes(name),
   );
+}
+
+export function requireConfigMaps(objects: readonly KubeObject[], supply: Supply): void {
+  const [missing] = missingConfigMaps(objects, supply);
   if (missing === undefined) return;
+  const hint = runsServer(objects, missing.workload)
+    ? '; for Sentinel or a Redis Cluster in plain manifests, fix offers a replacement that needs none'
+    : '';
+  throw configMapError(objects, missing, hint);
+}
+
+/** The refusal of servers or Sentinels whose ConfigMap nothing creates; null if none is missing. */
+export function missingConfiguration(
+  { provider, setup }: Pick<Plan, 'provider' | 'setup'>,
+  objects: readonly KubeObject[],
+): UsageError | null {
+  const supply = { steps: setup.steps, mayExist: isUsersCluster(provider.name) };
+  const missing = missingConfigMaps(objects, supply).find(({ workload }) =>
+    runsServer(objects, workload),
+  );
+  return missing ? configMapError(objects, missing, '') : null;
+}
+
+function runsServer(objects: readonly KubeObject[], workload: KubeObject): boolean {
+  return serversOf(objects).some((one) => one.workload === workload);
+}
+
+function configMapError(
+  objects: readonly KubeObject[],
+  missing: Missing,
+  hint: string,
+): UsageError {
   const names = objects.flatMap(({ kind, metadata }) =>
     kind === 'ConfigMap' ? metadata.name : [],
   );
   const present = names.length === 0 ? 'no ConfigMap at all' : names.join(', ');
-  throw objectError(
+  return objectError(
     missing.workload,
     [],
-    `needs ConfigMap ${missing.name}, which the manifests do not create: they have ${present}; ${howToAdd}`,
+    `needs ConfigMap ${missing.name}, which the manifests do not create: they have ${present}; ${howToAdd}${hint}`,
   );
 }
 

@@ -122,7 +122,7 @@ function podSelectorOf({ spec }: KubeObject): unknown {
   return asMap(spec).podSelector ?? {};
 }
 
-function directionsOf({ spec }: KubeObject): readonly unknown[] {
+export function directionsOf({ spec }: KubeObject): readonly unknown[] {
   const { policyTypes, egress } = asMap(spec);
   if (asList(policyTypes).length > 0) return asList(policyTypes);
   return asList(egress).length > 0 ? ['Ingress', 'Egress'] : ['Ingress'];

@@ -109,3 +109,12 @@ test('a carriage return in a refused line is shown, and does not push out the re
     "Can't resolve instance hostname.",
   ]);
 });
+
+test("a start script's own error stands before the refusal that it led to", () => {
+  const refusal = ['*** FATAL CONFIG FILE ERROR ***', ">>> 'replicaof  6379'"];
+  const error = 'Could not connect to Redis at sentinel:26379: Connection refused';
+  expect(exitLines(['asking the Sentinels', error, ...refusal].join('\n'))).toEqual([
+    error,
+    ...refusal,
+  ]);
+});

@@ -103,6 +103,15 @@ test('a failure that no change addresses is left with that reason', async () => 
   expect(reasons([change])).toEqual([undefined]);
 });
 
+test('a crash that is left has its log lines', async () => {
+  const exit = { kind: 'exit', summary: 'a crashed', lines: ['chmod: not permitted'] };
+  const crashed = failing({ diagnostics: [exit, { ...exit, kind: 'errors' }] });
+  const last = await withRuns({ before: crashed }, (run) => run({ name: 'before' }));
+  const linted = { servers: [], findings: [], suppressed: [] };
+  const evidence = { last, linted, reviews: [], left: [], trials: [], earlier: [], changes: [] };
+  expect(conclude({ ...evidence, patch: null }).left[0].exits).toEqual([exit]);
+});
+
 describe('a patch with which the run fails again', () => {
   const alternatives = [{ id: 'next', explanation: '', fix: { summary: '' } }];
   const twoFit = failing({ cause: { id: 'known', alternatives } });
@@ -551,4 +560,17 @@ test('a patch may change another setting, but not turn the snapshots off', () =>
   expect(withSave('60 1')).toEqual({ objections: [], notes: [] });
   expect(withSave('30 1')).toEqual({ objections: [], notes: [expect.stringContaining('save')] });
   expect(withSave('').objections).toMatchObject([{ verdict: 'fail' }]);
+});
+
+test.each([
+  ['is tried if it corrects an error of lint', true, { 'round-1': passing() }],
+  ['is not tried otherwise', false, {}],
+])('after an error of the first run, the patch %s', async (_, isError, later) => {
+  let calls = 0;
+  const proposals = change.proposals.map((one) => ({ ...one, isError }));
+  const patching = { changes: [{ ...change, proposals }], extend: async () => calls++ === 0 };
+  const { last } = await withRuns({ before: { verdict: 'error', faults: [] }, ...later }, (run) =>
+    runRounds({ original: plan, patched: plan }, patching, run),
+  );
+  expect(last?.name).toBe(isError ? 'round-1' : undefined);
 });

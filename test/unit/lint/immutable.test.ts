@@ -131,3 +131,24 @@ test('OnDelete is refused only after the default strategy', () => {
   expect(found(store, withStrategy('OnDelete'))).toEqual(['warning spec.updateStrategy.type']);
   expect(found(withStrategy('RollingUpdate'), withStrategy('OnDelete'))).toEqual([]);
 });
+
+test.each([
+  [
+    'a StatefulSet keeps its claims',
+    '1Gi',
+    '2Gi',
+    /--cascade=orphan, which keeps its pods and claims/,
+  ],
+  [
+    'a claim can lose its data',
+    '5Gi',
+    '4Gi',
+    /^Keep the old value; deleting this object can delete its data/,
+  ],
+])('the advice says that recreating %s', (_, from, to, advice) => {
+  const [previous, next] = [base, base.replace(from, to)].map((text) =>
+    parseManifests(text, 'a.yaml'),
+  );
+  const { findings } = lintObjects(next, { previous });
+  expect(findings.find(({ id }) => id === 'immutable-field-changed').fix.summary).toMatch(advice);
+});

@@ -118,6 +118,20 @@ const probedAt6380 = (line: string) => ({
   container: { readinessProbe: { exec: { command: ['sh', '-c', line] } } },
 });
 
+/** Several pods, whose policy admits only this port, or all. */
+const admitting = (port, parts) => ({
+  replicas: 6,
+  ...parts,
+  others: [
+    {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'NetworkPolicy',
+      metadata: { name: 'in' },
+      spec: { podSelector: {}, ingress: [port ? { ports: [{ port }] } : {}] },
+    },
+  ],
+});
+
 const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
   'misspelt-directive': {
     wrong: [{ conf: ['apendonly yes'] }, { conf: ['maxmemory_policy noeviction'] }],
@@ -589,6 +603,14 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
   'setting-without-effect': {
     wrong: [{ container: { env: [{ name: 'TUNING', value: '--maxmemory 1gb' }] } }],
     right: [{}, { container: { env: [{ name: 'TUNING', value: '--max-old-space-size 64' }] } }],
+  },
+  'policy-parts-servers': {
+    wrong: [admitting(6379, { conf: ['cluster-enabled yes'] }), admitting(6379, watched())],
+    right: [
+      admitting(undefined, { conf: ['cluster-enabled yes'] }),
+      admitting(undefined, watched()),
+      admitting(80, {}),
+    ],
   },
   ...advisoryCases,
 };

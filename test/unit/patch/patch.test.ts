@@ -4,6 +4,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { UsageError } from '../../../src/model/errors.ts';
 import { patchLines, patchMarkdown } from '../../../src/report/text/fix-text.ts';
+import { factsOfServers } from '../../../src/source/server-facts.ts';
 import { verifyingFix } from '../../../src/trials/verify-fix.ts';
 import { findingOf, reportOf } from '../action/report.ts';
 import { manifestText } from '../lint/build.ts';
@@ -399,4 +400,18 @@ test.each([
   const text = joined(workload().replace('replicas: 6', 'replicas: 1'), config('dir /data'));
   const { patch } = await patchedRepository({ 'a.yaml': text }, checks);
   expect(patch !== null).toBe(hasPatch);
+});
+
+test.each([
+  ['its own container', (container) => container, []],
+  ['another container', () => 'other', [{ check: 'data-kept', cause: 'container-crashes' }]],
+])('a correction answers only the crash of %s', async (_, crashed, notAddressed) => {
+  const files = { 'a.yaml': joined(service, config('apendonly yes'), workload()) };
+  const [{ workload: own, container }] = factsOfServers((await patchedRepository(files, [])).setup);
+  const server = { workload: own.name, container: crashed(container) };
+  const checks = failedFor('container-crashes').map((one) => ({
+    ...one,
+    cause: { ...one.cause, server },
+  }));
+  expect((await patchedRepository(files, checks)).patch.report.notAddressed).toEqual(notAddressed);
 });

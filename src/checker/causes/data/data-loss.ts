@@ -39,6 +39,7 @@ const waitForOldPod: Advice = {
 const snapshotAtStop: Advice = {
   summary:
     'If the old set-up survives --fault rolling-restart, look for a change of dir, appendfilename, the volume or appendonly; a server that starts with appendonly newly off ignores its append-only file, so keep it on, or set a save point before the rollout',
+  precondition: 'asks-to-look',
   snippet: shell(
     "redis-cli config set save '300 1' # the server then writes a snapshot as it stops",
   ),
@@ -83,6 +84,7 @@ export const dataLossCauses = [
     fix: {
       summary:
         'Check maxmemory-policy and expiry times, and look for FLUSHALL in sidecars, hooks and jobs',
+      precondition: 'asks-to-look',
       snippet: snippets.commandCounts,
       at: [],
     },
@@ -137,6 +139,7 @@ export const dataLossCauses = [
     fix: {
       summary:
         'Look for FLUSHALL, DEL or SET by other clients, and check expiry times and maxmemory-policy',
+      precondition: 'asks-to-look',
       snippet: snippets.commandCounts,
       at: [],
     },
@@ -206,6 +209,7 @@ export const dataLossCauses = [
     fix: {
       summary:
         'If the old set-up survives --fault rolling-restart, look for a change of dir, dbfilename, the volume or appendonly; a server loads only the kind of file that appendonly selects, so before the rollout run CONFIG SET appendonly yes if you turn it on, or CONFIG SET save if you turn it off',
+      precondition: 'asks-to-look',
       snippet: shell(
         'redis-cli config set appendonly yes',
         "redis-cli info persistence | grep -E 'aof_enabled|aof_rewrite_(in_progress|scheduled)' # roll out only on 1, 0 and 0",

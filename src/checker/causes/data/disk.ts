@@ -42,6 +42,7 @@ export const diskCauses = [
     fix: {
       summary:
         'Alert on the free space of the volume; only with appendfsync always does Redis acknowledge no write that it could not store',
+      precondition: 'asks-to-look',
       snippet: redisConf('appendonly yes', 'appendfsync always'),
       at: atSetting('appendfsync'),
       inVictim: true,

@@ -99,6 +99,7 @@ export const writeLossCauses = [
       'A replica was promoted while the old master was still running, and clients that stayed connected kept writing to the old one. Those writes are lost',
     fix: {
       summary: pauseWrites,
+      precondition: 'shown',
       snippet: shell(
         '# needs Redis 6.2; it pauses writes until a replica has all of them',
         'redis-cli failover timeout 5000',
@@ -117,6 +118,7 @@ export const writeLossCauses = [
       },
       withSentinels: {
         summary: pauseWrites,
+        precondition: 'shown',
         snippet: snippets.pausedHandover,
         at: inHook,
         inVictim: true,

@@ -1,12 +1,13 @@
 import { isNotFound, stoppingProbe } from '../../../expectations/kube-messages.ts';
 import type { ContainerExit } from '../../../model/verdict/diagnosis.ts';
-import type { Finding } from '../../../model/verdict/finding.ts';
+import type { Diagnostic, Finding } from '../../../model/verdict/finding.ts';
 import type { StartSymptom, Symptom } from '../../../model/verdict/symptom.ts';
 import * as remedies from '../../../remedy/remedies.ts';
 import { isSilentIn, liveServerPods } from '../../../topology/state.ts';
 import { isLastingExit } from '../../diagnostics/pods.ts';
 import { inEitherWorkload, startRefusal } from '../../diagnostics/server-log.ts';
 import { type Advice, inWorkload } from '../../fixes/advice.ts';
+import { fixOf } from '../../fixes/fix.ts';
 import { crashed } from '../../structure/pod-trouble.ts';
 import { crashSymptom } from '../../structure/start/start-symptoms.ts';
 import { type Cause, has, type Matcher, symptomsOfKind } from '../cause.ts';
@@ -24,17 +25,35 @@ function lastingExits({ diagnosis }: CauseContext): readonly ContainerExit[] {
   );
 }
 
-/** The first known reason in their logs. A Sentinel may fail for want of a server, so it comes last. */
-export function loggedRefusal(context: CauseContext) {
+/** The known reasons in their logs, each once. A Sentinel may fail for want of a server, so it comes last. */
+function loggedRefusals(context: CauseContext) {
   const exits = lastingExits(context);
   const ofPart = (part: ContainerExit['part']) => exits.filter((exit) => exit.part === part);
-  return [...ofPart('redis'), ...ofPart('sentinel')]
+  const all = [...ofPart('redis'), ...ofPart('sentinel')]
     .filter(({ exitCode }) => exitCode !== 0)
     .flatMap(({ pod, container, part, workload, lines }) => {
       const reason = startRefusal(lines, part === 'sentinel');
-      return reason ? { ...reason, server: `${pod}/${container}`, workload } : [];
-    })
-    .at(0);
+      return reason ? { ...reason, server: `${pod}/${container}`, workload, container } : [];
+    });
+  return [
+    ...Map.groupBy(all, (one) => [one.workload, one.container, one.text].join()).values(),
+  ].flatMap((same) => same.slice(0, 1));
+}
+
+export function loggedRefusal(context: CauseContext) {
+  return loggedRefusals(context).at(0);
+}
+
+/** The finding has the first crash's fix, so each further crash brings its own. */
+function furtherCrashes(context: CauseContext): readonly Diagnostic[] {
+  return loggedRefusals(context)
+    .slice(1)
+    .map(({ server, text, advice, workload }) => {
+      const { summary, place } = fixOf({ ...advice, workload }, context);
+      const at = place?.file ? `${place.file}${place.line ? `:${place.line}` : ''}` : place?.object;
+      const lines = [`its fix: ${summary}`, ...(at ? [`at: ${at}`] : [])];
+      return { kind: 'blocked', summary: `${server} also ${text}`, lines };
+    });
 }
 
 /** Whether a container keeps exiting in this way, at the start or since the fault. */
@@ -184,6 +203,11 @@ export const crashCauses = [
     matches: (symptoms, context) => {
       const refusal = loggedRefusal(context);
       return refusal ? `${refusal.server} ${refusal.text}` : isLooping('failed', symptoms, context);
+    },
+    seen: furtherCrashes,
+    server: (context) => {
+      const refusal = loggedRefusal(context);
+      return refusal && { workload: refusal.workload, container: refusal.container };
     },
     fix: {
       summary:

@@ -30,6 +30,7 @@ export const formingCauses = [
     matches: anySymptom('command-missing'),
     fix: {
       summary: "Remove that command's rename-command, and restrict commands by ACL user instead",
+      precondition: 'shown',
       snippet: redisConf('user default on >PASSWORD ~* &* +@all -flushall -flushdb'),
       at: atSetting('rename-command'),
     },
@@ -119,6 +120,11 @@ export const formingCauses = [
     fix: {
       summary:
         'Its last log lines may say what the start script waits for; if that is a DNS name, set publishNotReadyAddresses on the headless Service',
+      precondition: ({ podDomain }) =>
+        podDomain?.publishesUnready
+          ? `Service ${podDomain.name} publishes unready pods already`
+          : null,
+      rest: 'Read in its last log lines what the start script waits for',
       snippet: snippets.inSpecOf('Service', 'clusterIP: None', 'publishNotReadyAddresses: true'),
       at: inWorkload,
     },
@@ -154,6 +160,7 @@ export const formingCauses = [
         'The servers require a password, which their probes need too'),
     fix: {
       summary: 'Check the readiness probe of each of its containers',
+      precondition: 'asks-to-look',
       snippet: snippets.inContainer(
         'readinessProbe:',
         '  exec: # with a password, set REDISCLI_AUTH in env',

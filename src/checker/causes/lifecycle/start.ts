@@ -131,6 +131,7 @@ export const startCauses = [
     fix: {
       summary:
         "Make the Service's selector fit the pods' labels, and its targetPort the port that they listen on; for a proxy, also check the hosts and the password of its backends",
+      precondition: 'shown',
       at: [],
     },
   },
@@ -157,6 +158,7 @@ export const startCauses = [
     fix: {
       summary:
         'Set tls-cluster yes, or set cluster-bus-port-protected-mode no where only trusted pods reach the bus port',
+      precondition: 'shown',
       snippet: redisConf(
         '# older Redis and Valkey reject this option',
         'cluster-bus-port-protected-mode no',

@@ -133,6 +133,7 @@ export const upgradeCauses = [
     fix: {
       summary:
         "In the new set-up, make the Service's selector match the pods' labels, and its targetPort the number or name of the server's container port; if it leads to a proxy, check the proxy too",
+      precondition: 'shown',
       at: [],
     },
   },

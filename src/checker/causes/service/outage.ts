@@ -163,6 +163,7 @@ export const outageCauses = [
     matches: anySymptom('outage-before-exit'),
     fix: {
       summary: `${handOverInHook}; --beside process-kill compares a stop with the hook and one without`,
+      precondition: 'shown',
       ifGiven: { flag: '--beside', summary: handOverInHook },
       at: ['server-pre-stop-hook', ...inWorkload],
       inVictim: true,
@@ -251,6 +252,7 @@ export const outageCauses = [
     matches: appRestarted(true),
     fix: {
       summary: "Check the app's liveness probe: it must not fail while Redis fails over",
+      precondition: 'asks-to-look',
       snippet: snippets.appProbe('liveness'),
       at: ['app-liveness-probe', ...inApp],
     },
@@ -277,6 +279,7 @@ export const outageCauses = [
       `That lasted ${formatMs(app.forMs)}`,
     fix: {
       summary: "Check the app's readiness probe: it must not fail on every pod when Redis does",
+      precondition: 'asks-to-look',
       snippet: snippets.appProbe('readiness'),
       at: ['app-readiness-probe', ...inApp],
     },

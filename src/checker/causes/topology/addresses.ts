@@ -186,6 +186,7 @@ export const addressCauses = [
     fix: {
       summary:
         'Let each replica log in with a masteruser that only its own master knows, as login.sh does in the topology cluster-hardened',
+      precondition: 'shown',
       at: inWorkload,
     },
   },

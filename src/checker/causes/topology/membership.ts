@@ -135,6 +135,7 @@ export const membershipCauses = [
     matches: (symptoms) => has(symptoms, 'slots-claimed-twice', 'split-brain'),
     fix: {
       summary: 'Let only one server start as a master, and the others as its replicas',
+      precondition: 'shown',
       snippet: redisConf('replicaof redis-0.redis 6379'),
       at: inWorkload,
       withSentinels: {
@@ -163,6 +164,7 @@ export const membershipCauses = [
       symptomsOfKind(violations, 'no-answer').some(({ error }) => error?.startsWith('WRONGPASS')),
     fix: {
       summary: 'Keep the old password valid until every server and client has the new one',
+      precondition: 'shown',
       snippet: redisConf(
         '# in place of requirepass, until the rotation is over',
         'user default on >OLD_PASSWORD >NEW_PASSWORD ~* &* +@all',

@@ -36,6 +36,7 @@ export const promotedReplicaCauses = [
     fix: {
       summary:
         'ACL SETUSER is not replicated: define the user on every server, in its configuration or ACL file',
+      precondition: 'shown',
       snippet: redisConf('user app on >PASSWORD ~* &* +@all -@admin'),
       at: inConfig,
     },
@@ -63,6 +64,7 @@ export const promotedReplicaCauses = [
     matches: appFailsWith(({ about }) => about === 'module' || about === 'function'),
     fix: {
       summary: 'Load the same modules and functions on every server',
+      precondition: 'shown',
       snippet: redisConf('loadmodule /path/to/module.so'),
       at: inConfig,
     },

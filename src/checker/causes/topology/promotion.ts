@@ -118,6 +118,7 @@ export const promotionCauses = [
     fix: {
       summary:
         'Let the Sentinels use stable addresses instead of host names, or raise down-after-milliseconds to a tenth of the longest block that they must survive',
+      precondition: 'shown',
       at: atSentinelSetting('down-after-milliseconds'),
     },
   },
@@ -150,6 +151,7 @@ export const promotionCauses = [
     fix: {
       summary:
         "Remove the rename-command of these commands, and allow them to the Sentinels' user; restrict your apps with an ACL user instead",
+      precondition: 'shown',
       at: atSetting('rename-command'),
     },
   },

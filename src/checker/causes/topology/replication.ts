@@ -95,6 +95,7 @@ const unreplicated = ['lonely-slots', 'lonely-master', 'no-replicas'] as const;
 const followMasterByName: Advice = {
   summary:
     'Let replicas follow their master by a host name that survives a restart, and let Sentinels replace a master that is gone',
+  precondition: 'shown',
   snippet: redisConf('replicaof redis-0.redis 6379'),
   at: ['setting replicaof', ...inWorkload],
   inCluster: {

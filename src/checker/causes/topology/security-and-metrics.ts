@@ -22,6 +22,7 @@ export const securityAndMetricsCauses = [
     matches: (_, { accepted }) => accepted.includes('no-password'),
     fix: {
       summary: 'Set requirepass at every start of every pod, not only at the first',
+      precondition: 'shown',
       snippet: shell(
         '# PASSWORD comes from a Secret, and has no quote or backslash',
         'printf \'requirepass "%s"\\nmasterauth "%s"\\n\' "$PASSWORD" "$PASSWORD" > /tmp/auth.conf',
@@ -39,6 +40,7 @@ export const securityAndMetricsCauses = [
     matches: (_, { accepted }) => accepted.includes('no-tls'),
     fix: {
       summary: 'Set tls-port to that port in every pod, and port to 0',
+      precondition: 'shown',
       snippet: redisConf('port 0', 'tls-port 6379'),
       at: atSetting('port'),
     },
@@ -54,6 +56,7 @@ export const securityAndMetricsCauses = [
       (!context.hasPassword || 'The servers require a password, which the exporter needs too'),
     fix: {
       summary: 'Check the address that the exporter is given',
+      precondition: 'asks-to-look',
       snippet: exporterAtLocalhost(),
       at: ['exporter', ...inWorkload],
       withPassword: {
@@ -72,6 +75,7 @@ export const securityAndMetricsCauses = [
     matches: exporterReports(true),
     fix: {
       summary: 'Point the exporter at localhost instead of a Service',
+      precondition: 'shown',
       snippet: exporterAtLocalhost(),
       at: ['exporter', ...inWorkload],
     },

@@ -6,6 +6,7 @@ import {
   type Advice,
   atSentinelSetting,
   atSetting,
+  inConfig,
   inSentinelScript,
   inWorkload,
   sentinelWorkload,
@@ -43,6 +44,18 @@ function leftBehind(symptoms: readonly Symptom[], { check, findings, violations 
   );
 }
 
+function monitored({ world }: CauseContext) {
+  return [...world.sentinels.values()].flatMap(({ sentinel }) => sentinel?.masters ?? []);
+}
+
+function missesMaster(context: CauseContext): boolean {
+  return monitored(context).some(isUnreached);
+}
+
+function areTooFew(context: CauseContext): boolean {
+  return monitored(context).some(({ quorum }) => quorum > context.world.sentinels.size);
+}
+
 /** Sentinels that disagree or list the wrong servers, and clients that do not reach the master. */
 export const sentinelCauses = [
   {
@@ -71,12 +84,35 @@ export const sentinelCauses = [
     },
   },
   {
+    id: 'sentinel-channel-denied',
+    checks: ['topology-formed'],
+    shownBy: "A server's ACL LOG has a denial of the Sentinels' channel",
+    explanation:
+      'The Sentinels find each other through the channel `__sentinel__:hello` on the servers, and their user may not use it',
+    matches: (symptoms, { diagnosis: { deniesHello: [pod] = [] } }) =>
+      pod !== undefined &&
+      has(symptoms, 'below-quorum', 'sentinel-count') &&
+      `${pod} has denied it`,
+    fix: {
+      summary:
+        "Add `&__sentinel__:hello`, +subscribe and +publish to the line of the Sentinels' user on every server; from Redis 7.0 on, a user has no channel unless its line names one",
+      precondition: 'shown',
+      at: ['directive user', ...inConfig],
+    },
+  },
+  {
     id: 'sentinels-below-quorum',
     checks: ['topology-formed'],
     shownBy: 'A Sentinel reaches fewer Sentinels than its quorum',
     explanation:
       'The Sentinels reach fewer of each other than their quorum requires, so they can never replace a master',
-    matches: anySymptom('below-quorum'),
+    // Sentinels find each other only after they have resolved their master, connected and logged in.
+    matches: (symptoms, context) =>
+      has(symptoms, 'below-quorum') && (areTooFew(context) || !missesMaster(context)),
+    doubt: (context) =>
+      areTooFew(context)
+        ? null
+        : 'compare the master and the addresses in SENTINEL MASTER and SENTINEL SENTINELS on each Sentinel',
     fix: {
       summary:
         'Run at least as many Sentinels as the quorum, and let each announce an address that the others can reach',
@@ -90,11 +126,8 @@ export const sentinelCauses = [
     checks: ['topology-formed'],
     shownBy: 'Before the fault a Sentinel flags its master as down or disconnected',
     explanation: 'The Sentinels get no valid answer from the master that they monitor',
-    matches: (_, { world, hasPassword }) =>
-      [...world.sentinels.values()]
-        .flatMap(({ sentinel }) => sentinel?.masters ?? [])
-        .some(isUnreached) &&
-      (!hasPassword || 'The servers require a password'),
+    matches: (_, context) =>
+      missesMaster(context) && (!context.hasPassword || 'The servers require a password'),
     seen: (context) => {
       const summary = wrongMonitor(context)?.seen;
       return summary ? [{ kind: 'address', summary, lines: [] }] : [];
@@ -230,6 +263,12 @@ export const sentinelCauses = [
     fix: {
       summary:
         'Make sure that all Sentinels monitor the same master and announce reachable addresses',
+      precondition: ({ settings }, reported) =>
+        settings['sentinel announce-hostnames']?.value === 'yes' ||
+        reported.some((one) => one['sentinel announce-hostnames'] === 'yes')
+          ? 'they announce host names already'
+          : null,
+      rest: 'Make sure that all Sentinels monitor the same master, and that their names resolve',
       snippet: sentinelConf(
         '# needs Redis 6.2; each Sentinel announces the name of its own pod',
         'sentinel resolve-hostnames yes',
@@ -282,6 +321,7 @@ export const sentinelCauses = [
       symptomsOfKind(symptoms, 'service-astray').some(({ addresses }) => addresses.length > 1),
     fix: {
       summary: 'Select only the master, by a label that follows the failover',
+      precondition: 'shown',
       snippet: snippets.selectMaster,
       at: ['master-service'],
     },
@@ -296,7 +336,7 @@ export const sentinelCauses = [
     matches: anySymptom('service-astray'),
     fix: {
       summary:
-        'Select the master by a role label, and not by its pod; if the Service does, check the log of whatever sets that label, and that its service account may patch every Redis pod',
+        'Select the master by a role label, and not by its pod; if the Service does, check the log of whatever sets that label, and that its service account may patch every Redis pod, or the Service if it moves the selector',
       snippet: shell(
         'kubectl auth can-i patch pod/redis-1 --as system:serviceaccount:NAMESPACE:ACCOUNT',
       ),

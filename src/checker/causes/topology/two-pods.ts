@@ -126,6 +126,7 @@ export const twoPodCauses = [
     fix: {
       summary:
         'Start each Sentinel on the master that a peer names, even if that master is down, and list the other pods with sentinel known-replica, as the shipped sentinel.yaml does',
+      precondition: 'shown',
       at: inSentinelScript,
     },
   },
@@ -183,6 +184,11 @@ export const twoPodCauses = [
     fix: {
       summary:
         'Let a rollout wait between two pods until every replica follows the new master, for example with minReadySeconds',
+      precondition: ({ fields }) =>
+        fields.includes('workload.minReadySeconds')
+          ? 'the workload has minReadySeconds already'
+          : null,
+      rest: 'Let a rollout wait longer between two pods, until every replica follows the new master',
       at: inWorkload,
     },
   },
@@ -204,6 +210,7 @@ export const twoPodCauses = [
     fix: {
       summary:
         'Raise sentinel parallel-syncs to the number of replicas that the Sentinels list, stale entries included; all may then sync at once',
+      precondition: 'shown',
       at: atSentinelSetting('parallel-syncs'),
     },
     narrow: ({ events = [] }, fix) => {

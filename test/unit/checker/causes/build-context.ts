@@ -25,9 +25,13 @@ export function failed(id: CheckId, ...symptoms: readonly Symptom[]): Finding {
 
 /** The finding with its cause, after a fault whose master stopped at 10 s and with no other evidence. */
 export function explained(finding: Finding, change: Change = {}): Finding {
+  return withCause(finding, contextOf(finding, change));
+}
+
+export function contextOf(finding: Finding, change: Change = {}): CauseContext {
   const { roles = change.wiped && !change.promoted ? scripts.restart : scripts.failover } = change;
   const symptoms = [finding, ...(change.findings ?? [])].flatMap((one) => one.symptoms ?? []);
-  return withCause(finding, {
+  return {
     check: finding.id,
     fault: finding.id === 'topology-formed' ? null : indexedFault(),
     violations: [],
@@ -62,7 +66,7 @@ export function explained(finding: Finding, change: Change = {}): Finding {
     removedPods: [],
     startsInOrder: false,
     ...change,
-  });
+  };
 }
 
 export function adviceOf(id: CauseId): Advice {

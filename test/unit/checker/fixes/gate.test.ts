@@ -12,7 +12,7 @@ import { factsOfServers } from '../../../../src/source/server-facts.ts';
 import { ownSetup } from '../../../support/own-setup.ts';
 import { corrected, lintFix } from '../../../support/remedied.ts';
 import { sentinelView, worldOf } from '../../topology/replication-world.ts';
-import { explained, failed } from '../causes/build-context.ts';
+import { explained, failed, noDiagnosis } from '../causes/build-context.ts';
 import { evidenceOf, knownBadRun } from '../stored/stored-run.ts';
 
 const serversIn = (objects) => factsOfServers({ objects, selector: null });
@@ -24,7 +24,7 @@ function fixFor(advice, objects, seen = {}) {
 }
 
 function expectWithheld(fix, reason) {
-  expect(fix).toEqual({ summary: expect.stringMatching(reason) });
+  expect(fix).toEqual({ summary: expect.stringMatching(reason), withheld: expect.any(String) });
   expect(isNoFix(fix)).toBe(true);
 }
 
@@ -32,7 +32,12 @@ const withImage = (image, objects) =>
   JSON.parse(JSON.stringify(objects).replaceAll('redis:8.0', image));
 const watched = { sentinel: ['sentinel monitor main cache-0.cache-pods 6379 2'], replicas: 3 };
 const reporting = (...all) => ({
-  reported: all.map((settings) => ({ workload: 'cache', role: 'master', settings })),
+  reported: all.map((settings, at) => ({
+    pod: `cache-${at}`,
+    workload: 'cache',
+    role: 'master',
+    settings,
+  })),
 });
 
 describe('a fix that is in force', () => {
@@ -51,10 +56,51 @@ describe('a fix that is in force', () => {
     expect(fixFor(advice, unset, reporting(no, yes)).remedy.id).toBe('partial-coverage');
   });
 
-  test('by the manifests alone stays if the run saw another value', () => {
-    expect(fixFor(advice, set, reporting({ [name]: 'yes' })).summary).toMatch(
-      /^Change it; .*overrides/,
+  test.each([
+    ['the manifests have', set, [{ [name]: 'yes' }]],
+    ['cache-1 has', unset, [{ [name]: 'yes' }, { [name]: 'no' }]],
+  ])('names the server that lacks what %s, and points to its script', (holder, objects, seen) => {
+    const places = ['server-script', `setting ${name}`].map((anchor) => ({
+      anchor,
+      workload: 'cache',
+      place: { object: anchor },
+    }));
+    const atLine = { ...advice, at: [`setting ${name}`] };
+    expect(fixFor(atLine, objects, { ...reporting(...seen), places })).toMatchObject({
+      summary: expect.stringContaining(
+        `cache-0 runs with ${name} yes, although ${holder} ${name} no`,
+      ),
+      place: { object: 'server-script' },
+    });
+  });
+
+  test('keeps the hazard of its rollout', () => {
+    const seen = reporting({ appendonly: 'no' }, { appendonly: 'yes' });
+    expect(fixFor(advising(remedies.appendOnly), unset, seen).summary).toMatch(
+      /^cache-0 runs.*starts empty$/,
     );
+  });
+
+  test('is the usual one if no server and no file has the value', () => {
+    expect(fixFor(advice, unset, reporting({ [name]: 'yes' })).summary).toBe('Change it');
+  });
+
+  test.each([
+    [true, /^Read in its last log lines .* publishes unready pods already$/],
+    [false, /set publishNotReadyAddresses/],
+  ])('by its precondition (%s) gives way too', (publishesUnready, summary) => {
+    const servers = serversIn(unset).map((one) => ({
+      ...one,
+      podDomain: { ...one.podDomain, publishesUnready },
+    }));
+    const { fix } = explained(
+      failed('topology-formed', { kind: 'unreachable', error: 'ECONNREFUSED' }),
+      { servers },
+    );
+    expect([fix.summary, 'snippet' in fix]).toEqual([
+      expect.stringMatching(summary),
+      !publishesUnready,
+    ]);
   });
 
   test('gives way to the rest of the advice', () => {
@@ -187,13 +233,13 @@ describe('a lower count of pods', () => {
 
 describe('without a fix', () => {
   test.each([
-    [{ isHandWritten: true, topologyVariant: 'withSentinels' }, 'manifests/sentinel-hardened.yaml'],
-    [{ isHandWritten: true, topologyVariant: 'inCluster' }, 'manifests/cluster-hardened.yaml'],
+    [{ isHandWritten: true, topologyVariant: 'withSentinels' }, true],
+    [{ isHandWritten: true, topologyVariant: 'inCluster' }, true],
     [{ isHandWritten: true, topologyVariant: null }, undefined],
     [{ isHandWritten: false, topologyVariant: 'inCluster' }, undefined],
-  ])('%j is pointed to %s', (context, file) => {
+  ])('%j is pointed to the replacement: %s', (context, isPointed) => {
     const { fix, cause } = explained(failed('topology-converged'), context);
-    expect([cause, fix?.summary.match(/manifests\/\S+$/)[0]]).toEqual([undefined, file]);
+    expect([cause, fix?.summary.includes('fix offers')]).toEqual([undefined, isPointed]);
   });
 
   test('the expected state stands beside the seen one', () => {
@@ -202,9 +248,41 @@ describe('without a fix', () => {
       observed: 'two names',
       evidence: ['two names', '10.0.0.1'],
     };
-    expect(expectedAndSeen({ ...finding, fix: { summary: 'No fix is known' } })).toMatchObject([
-      { lines: ['expected: one name', 'found:    two names', '10.0.0.1'] },
-    ]);
+    expect(
+      expectedAndSeen({ ...finding, fix: { summary: '', withheld: 'version' } }),
+    ).toMatchObject([{ lines: ['expected: one name', 'found:    two names', '10.0.0.1'] }]);
     expect(expectedAndSeen({ ...finding, fix: { summary: 'Change it' } })).toEqual([]);
+  });
+});
+
+describe('Sentinels that do not find each other', () => {
+  const apart = failed('topology-formed', {
+    kind: 'below-quorum',
+    sentinel: 's',
+    reaches: 0,
+    quorum: 2,
+  });
+  const causeWith = (master, deniesHello) => {
+    const sentinels = [0, 1, 2].map((index) => sentinelView(index, 0, master));
+    const context = {
+      world: worldOf(0, { sentinels }),
+      diagnosis: { ...noDiagnosis, deniesHello },
+    };
+    const { id, confidence } = explained(apart, context).cause;
+    return `${id} ${confidence}`;
+  };
+
+  test.each([
+    ['too few run', { quorum: 4 }, [], 'sentinels-below-quorum shown'],
+    [
+      'they miss the master',
+      { ip: '', flags: ['master', 'disconnected'] },
+      [],
+      'sentinel-cannot-reach-master shown',
+    ],
+    ['their channel is denied', {}, ['redis-0'], 'sentinel-channel-denied shown'],
+    ['no step is seen to fail', {}, [], 'sentinels-below-quorum guess'],
+  ])('get the first step that fails if %s', (_, master, denies, expected) => {
+    expect(causeWith(master, denies)).toBe(expected);
   });
 });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { evidenceOfCause } from '../../../../../src/checker/causes/catalogue.ts';
 import { worldAt } from '../../../../../src/checker/run-index.ts';
 import { unresolvedHostText } from '../../../../../src/expectations/start-refusals.ts';
 import type { Anchor } from '../../../../../src/model/event/places.ts';
@@ -6,7 +7,7 @@ import type { BlockedStart, ContainerExit } from '../../../../../src/model/verdi
 import { podState } from '../../script-cluster.ts';
 import { ipOf } from '../../script-plan.ts';
 import { at } from '../../small-index.ts';
-import { explained, failed, noDiagnosis } from '../build-context.ts';
+import { contextOf, explained, failed, noDiagnosis } from '../build-context.ts';
 
 const place = (anchor: Anchor, workload: string, line: number) => ({
   anchor,
@@ -123,4 +124,27 @@ describe('a pod that never exits', () => {
     expect(causeWith({ reasons: [missing] })).toBe('volume-source-missing');
     expect(causeWith({ reasons: ['FailedMount: timed out waiting'] })).toBeUndefined();
   });
+});
+
+test('a second crash has its own fix and place, and the cause names the container of the first', () => {
+  const { cause, fix } = explainedAfter('failed', sentinel(...unresolved), server(...misspelt));
+  expect([cause.server, fix.place.line]).toEqual([{ workload: 'redis', container: 'redis' }, 4]);
+  const finding = failed('topology-formed', { kind: 'crash-loop', how: 'failed' });
+  const seenAfter = (...exits) =>
+    evidenceOfCause(finding, contextOf(finding, { diagnosis: { ...noDiagnosis, exits }, places }));
+  expect(seenAfter(sentinel(...unresolved), server(...misspelt))).toMatchObject([
+    {
+      summary: expect.stringContaining('sentinel-0'),
+      lines: [expect.stringContaining('host'), 'at: redis.yaml:50'],
+    },
+  ]);
+  expect(seenAfter(server(...misspelt), { ...server(...misspelt), pod: 'redis-1' })).toEqual([]);
+});
+
+test.each([
+  ['slaveof', false],
+  ['shutdown-timeout', true],
+])('the removal of a refused %s is offered: %s', (directive, isOffered) => {
+  const { fix } = explainedAfter('failed', server(`>>> '${directive}'`, misspelt[1]));
+  expect(fix.summary.includes('remove it')).toBe(isOffered);
 });
