@@ -128,6 +128,7 @@ export type ChangeResult = {
           }>;
           readonly otherwise?: string | undefined;
         };
+        readonly withheld?: "broken-part" | "dependent" | "in-force" | "refuted" | "unknown-cause" | "version" | undefined;
       };
       /** The command that would show the effect in a running set-up. */
       readonly confirm: string;
@@ -695,6 +696,10 @@ export type ChangeResult = {
       readonly id: string;
       readonly confidence?: "guess" | "shown" | undefined;
       readonly toDecide?: string | undefined;
+      readonly server?: undefined | {
+        readonly workload: string;
+        readonly container: string;
+      };
       readonly alternatives?: ReadonlyArray<{
         readonly id: string;
         readonly explanation: string;
@@ -719,6 +724,7 @@ export type ChangeResult = {
             }>;
             readonly otherwise?: string | undefined;
           };
+          readonly withheld?: "broken-part" | "dependent" | "in-force" | "refuted" | "unknown-cause" | "version" | undefined;
         };
       }> | undefined;
     };
@@ -745,6 +751,7 @@ export type ChangeResult = {
         }>;
         readonly otherwise?: string | undefined;
       };
+      readonly withheld?: "broken-part" | "dependent" | "in-force" | "refuted" | "unknown-cause" | "version" | undefined;
     };
     readonly note?: string | undefined;
     readonly adjustments?: ReadonlyArray<{
@@ -866,6 +873,10 @@ export type CheckResult = {
     readonly id: string;
     readonly confidence?: "guess" | "shown" | undefined;
     readonly toDecide?: string | undefined;
+    readonly server?: undefined | {
+      readonly workload: string;
+      readonly container: string;
+    };
     readonly alternatives?: ReadonlyArray<{
       readonly id: string;
       readonly explanation: string;
@@ -890,6 +901,7 @@ export type CheckResult = {
           }>;
           readonly otherwise?: string | undefined;
         };
+        readonly withheld?: "broken-part" | "dependent" | "in-force" | "refuted" | "unknown-cause" | "version" | undefined;
       };
     }> | undefined;
   };
@@ -916,6 +928,7 @@ export type CheckResult = {
       }>;
       readonly otherwise?: string | undefined;
     };
+    readonly withheld?: "broken-part" | "dependent" | "in-force" | "refuted" | "unknown-cause" | "version" | undefined;
   };
   readonly note?: string | undefined;
   readonly adjustments?: ReadonlyArray<{
@@ -1167,6 +1180,12 @@ export type FixResult = {
     readonly severity: Severity;
     /** The owner's question, or why there is no change. */
     readonly whyLeft?: string | undefined;
+    /** For a cause: the containers that exited, with their decisive log lines. */
+    readonly exits?: ReadonlyArray<{
+      readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "repeated" | "sync";
+      readonly summary: string;
+      readonly lines: ReadonlyArray<string>;
+    }> | undefined;
     /** Line numbers refer to the patched files. */
     readonly fix?: undefined | {
       readonly summary: string;
@@ -1189,6 +1208,7 @@ export type FixResult = {
         }>;
         readonly otherwise?: string | undefined;
       };
+      readonly withheld?: "broken-part" | "dependent" | "in-force" | "refuted" | "unknown-cause" | "version" | undefined;
     };
     readonly source: "cause" | "lint" | "warning";
     readonly id: string;
@@ -1208,6 +1228,21 @@ export type FixResult = {
       readonly seed: number;
     };
   }>;
+  /** Only where no cure was found. */
+  readonly replacement?: undefined | {
+    readonly path: string;
+    /** The path of replacement-migration.md. */
+    readonly migration: string;
+    /** The report of that run. */
+    readonly reportDir: string;
+    /** The objects to remove from the user's files, each as its kind and name. */
+    readonly replaces: ReadonlyArray<string>;
+    /** What the old set-up had, and the file lacks. */
+    readonly dropped: ReadonlyArray<string>;
+    /** The routes that did not work with the file. */
+    readonly clients: ReadonlyArray<string>;
+    readonly notes: ReadonlyArray<string>;
+  };
   readonly notes: ReadonlyArray<string>;
   /** The path of index.html, which `--lint-only` does not write. */
   readonly page?: string | undefined;
@@ -1266,6 +1301,7 @@ export type LintFinding = {
       }>;
       readonly otherwise?: string | undefined;
     };
+    readonly withheld?: "broken-part" | "dependent" | "in-force" | "refuted" | "unknown-cause" | "version" | undefined;
   };
   /** The command that would show the effect in a running set-up. */
   readonly confirm: string;
@@ -2565,6 +2601,7 @@ export type Warning = {
       }>;
       readonly otherwise?: string | undefined;
     };
+    readonly withheld?: "broken-part" | "dependent" | "in-force" | "refuted" | "unknown-cause" | "version" | undefined;
   };
 };
 
