@@ -32,10 +32,10 @@ export interface OldSetup {
 
 /** Null unless the source has a Sentinel set-up or a Redis Cluster that is not hardened yet. */
 export function readOldSetup(source: Source, selector: string | null): OldSetup | null {
-  const strangers = unwatched(source.objects);
+  const others = unwatched(source.objects);
   const memoryOf = ({ facts }: Side): number => facts.memoryLimitBytes ?? 0;
   const sides = serverChanges(source.objects, source.objects, selector)
-    .filter(({ before }) => !strangers.includes(before.server.workload))
+    .filter(({ before }) => !others.includes(before.server.workload))
     .map(({ before }) => withDeclaredPort(before, source.objects))
     .toSorted(
       (a, b) => memoryOf(b) - memoryOf(a) || Number(b.facts.replicas) - Number(a.facts.replicas),
