@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: 240
     steps:
       # Without a ref this is the pull request's head merged into the base branch.
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           fetch-depth: 2
           persist-credentials: false
@@ -26,7 +26,7 @@ jobs:
         uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
         with:
           find-base: true
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           ref: ${{ steps.parent.outputs.base-commit }}
           path: .redis-chaos-base
