@@ -1,4 +1,4 @@
-# The table of docs/reference/charts.md, on kind with the published charts and images.
+# The table of bench/charts.md, on kind with the published charts and images.
 name: charts
 on:
   schedule:

@@ -146,7 +146,7 @@ describe('the check', () => {
   const [file = ''] = files;
   const broken: readonly (readonly [string, string, string, RegExp])[] = [
     ['an expression', 'steps.chaos.outputs', 'stepz.chaos.outputs', /undefined variable "stepz"/],
-    ['a tag for a pin', '@de0fac2e4500dabe0009e67214ff5f5447ce83dd #', '@v6 #', /not pinned/],
+    ['a tag for a pin', '@3d3c42e5aac5ba805825da76410c181273ba90b1 #', '@v7 #', /not pinned/],
     ['a permission', 'contents: read', 'contents: write', /more than needed/],
     ['no deadline', '    timeout-minutes: 240\n', '', /no timeout-minutes/],
     ['an input', 'manifests: deploy', 'manifest: deploy', /no such input: manifest/],

@@ -211,7 +211,7 @@ describe('a refusal', () => {
 });
 
 describe('the recipe for GitLab', () => {
-  const page = join(import.meta.dirname, '../../../docs/reference/required-check.md');
+  const page = join(import.meta.dirname, '../../../docs/reference/base.md');
   const recipe = /^```yaml\n(redis-chaos:.*?)^```/ms.exec(readFileSync(page, 'utf8'))?.[1] ?? '';
   const merge = (branch: string): string =>
     `target=$(git rev-parse HEAD); git merge -q --no-ff -X theirs -m merge ${branch}`;

@@ -93,9 +93,9 @@ test('a plan with its values gets a row of its own, below that of its defaults',
 test.each(plansWithValues())(
   'the manual links the values of %s, and has a run of each fault',
   (name) => {
-    const page = read('docs/reference/charts.md');
-    expect(page).toContain(`(../../bench/charts/${name}.values.yaml)`);
-    const row = page.split('\n').find((line) => line.startsWith(`| ${name}-values |`));
+    expect(read('docs/reference/charts.md')).toContain(`(../../bench/charts/${name}.values.yaml)`);
+    const lines = read('bench/charts.md').split('\n');
+    const row = lines.find((line) => line.startsWith(`| ${name}-values |`));
     expect(row?.match(/ 0 of [1-9] failed/g)).toHaveLength(6);
   },
 );
