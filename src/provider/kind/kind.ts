@@ -30,7 +30,7 @@ import { reachCluster } from './host-access.ts';
 import { startHostPulls, tryLoadFromHost } from './host-pulls.ts';
 import { type InnerUndos, innerUndos } from './inner-undos.ts';
 import { findKind, type KindProgram } from './kind-program.ts';
-import { labelRefusals, removeKindnetLimits } from './kindnet.ts';
+import { labelRefusals, policyDelayNote, removeKindnetLimits } from './kindnet.ts';
 import { createLoadBalancing, mappedNodePorts } from './load-balancer.ts';
 import { loadImages, refuseMissingImages } from './load-images.ts';
 import { releaseLock, takeLock } from './name-lock.ts';
@@ -44,6 +44,8 @@ import { podOnNode } from './pod-on-node.ts';
 import { imagesByNode, startPrefetch } from './prefetch.ts';
 import { dnsRefusal } from './refuse-dns.ts';
 import { nodePulls } from './try-pull.ts';
+
+const mappedPortNote = 'LoadBalancer Services are reached through a node port mapped to this host';
 
 export interface KindOptions extends ProviderOptions {
   /** A unique name that starts with `rkc-`. */
@@ -258,9 +260,7 @@ export async function attach(
         environment: {
           provider: 'kind',
           kubernetes,
-          fidelity: direct
-            ? []
-            : ['LoadBalancer Services are reached through a node port mapped to this host'],
+          fidelity: [...(direct ? [] : [mappedPortNote]), ...(hasPolicy ? [policyDelayNote] : [])],
         },
         connection: api,
         target,

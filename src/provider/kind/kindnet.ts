@@ -33,6 +33,10 @@ export async function removeKindnetLimits(
 
 const labelScript = '/etc/rkc-label-refusals.sh';
 const labelUnit = 'rkc-label-refusals.service';
+/** Kubernetes allows this delay, but it can fail a start script that asks its peers only once. */
+export const policyDelayNote =
+  "kind's network plugin learns a new pod's address late, so a NetworkPolicy can drop that pod's connections for its first second or two";
+
 /** A service on the node waits for kindnet's rules, which come late after each start of the node. */
 const installLabelling = String.raw`set -e
 cat > ${labelScript} <<'SCRIPT'
