@@ -73,7 +73,7 @@ data:
     pause() { sleep 0.5 & wait $!; }
     # Without DNS no peer answers, as on the first start, and a Sentinel cannot follow a new master's name.
     await_dns() {
-      while getent hosts "kubernetes.default.svc.${self#*.svc.}" >/dev/null 2>&1; [ $? = 2 ]; do
+      while getent hosts "kubernetes.default.svc.${name#*.svc.}" >/dev/null 2>&1; [ $? = 2 ]; do
         say 'waiting for DNS'
         pause
       done

@@ -173,6 +173,8 @@ const addressesForNames: readonly TextEdit[] = [
   { from: '    [ -n "$self" ] ||', to: '    [ -n "$name" ] ||' },
   // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the shell's
   { from: '${POD_NAME%-*}-$1.${self#*.}', to: '${POD_NAME%-*}-$1.${name#*.}' },
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the shell's
+  { from: '${self#*.svc.}', to: '${name#*.svc.}' },
   {
     from: '            - name: REDISCLI_AUTH\n',
     to: '            - name: POD_IP\n              valueFrom:\n                fieldRef:\n                  fieldPath: status.podIP\n            - name: REDISCLI_AUTH\n',
