@@ -44,3 +44,14 @@ export function podStartMs(events: readonly RunEvent[], replacementDelayMs = 0):
     .sort((a, b) => a - b);
   return Math.max(shortestStartMs, times[Math.floor((times.length - 1) / 2)] ?? 0);
 }
+
+/** A server that answers just before the first suspicion may prevent the election, ms. */
+const afterSuspicionMs = 250;
+
+/** How long to hold a silent master whose successor must answer right after the first suspicion, ms. */
+export function aimedHoldMs(
+  { silenceMs, spreadMs = 0 }: { readonly silenceMs: number; readonly spreadMs?: number },
+  startMs: number,
+): number {
+  return silenceMs - spreadMs + afterSuspicionMs - startMs;
+}

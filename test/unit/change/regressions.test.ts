@@ -1,6 +1,10 @@
-import { describe, expect, test } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { failoverFacts } from '../../../src/change/compare/failover-facts.ts';
 import { regressionsOf } from '../../../src/change/compare/regressions.ts';
+import { factsOf, failoverStep } from '../../../src/change/steps/failover-step.ts';
 import { indexEvidence } from '../../../src/checker/index-evidence.ts';
 import { evidenceOf, knownBadRun } from '../checker/stored/stored-run.ts';
 import { objectsWith } from '../lint/build.ts';
@@ -111,19 +115,55 @@ test('a further symptom counts after a fault that both sides fail', () => {
 });
 
 test('the facts of a recorded run have its stops, its timers and what lasted', () => {
-  const factsOf = (name) => {
+  const recorded = (name) => {
     const stored = knownBadRun(name);
     return failoverFacts(indexEvidence(evidenceOf(stored)), stored.report);
   };
   const kindsOf = ({ symptoms }) => [...symptoms.get('f1').keys()];
-  const healthy = factsOf('control-sentinels');
+  const healthy = recorded('control-sentinels');
   expect(healthy.stops).toEqual([{ isHandover: false, overGrace: [] }]);
   expect(healthy.timers.predictedMs).toBe(healthy.timers.timeoutMs + 2000);
   expect(healthy.outageMs).toBeGreaterThan(0);
-  expect([healthy.keepsData, factsOf('control-power-loss').keepsData]).toEqual([false, true]);
+  expect([healthy.keepsData, recorded('control-power-loss').keepsData]).toEqual([false, true]);
   expect(kindsOf(healthy)).toEqual([]);
-  expect(kindsOf(factsOf('sentinel-ghosts'))).not.toEqual([]);
+  expect(kindsOf(recorded('sentinel-ghosts'))).not.toEqual([]);
 });
+
+test('an inconclusive deletion shows neither a handover nor its lack', () => {
+  const stored = knownBadRun('control-sentinels');
+  const faults = stored.report.faults.map((one) => ({ ...one, verdict: 'inconclusive' }));
+  const facts = failoverFacts(indexEvidence(evidenceOf(stored)), { ...stored.report, faults });
+  expect(facts).toMatchObject({ stops: [], outageMs: null });
+});
+
+test('an append-only file without a claim keeps no data', () => {
+  const stored = knownBadRun('control-power-loss');
+  for (const event of stored.events)
+    if (event.container?.dataClaim) delete event.container.dataClaim;
+  expect(failoverFacts(indexEvidence(evidenceOf(stored)), stored.report).keepsData).toBe(false);
+});
+
+test.each([
+  ['failure', null],
+  ['warning', expect.objectContaining({ isBlamed: false })],
+])(
+  'with fail-on %s, a handover that is gone without an edit gives the block %j',
+  async (failOn, block) => {
+    const { files, report } = knownBadRun('control-sentinels');
+    const reportDir = mkdtempSync(join(tmpdir(), 'rkc-unsure-'));
+    onTestFinished(() => rmSync(reportDir, { recursive: true }));
+    for (const file of ['events.ndjson', 'history.ndjson'])
+      writeFileSync(join(reportDir, file), files[file]);
+    const fresh = { report, reportDir, failure: null };
+    const factsOfBase = { ...factsOf(fresh), stops: [good] };
+    const state = { fresh, factsOfBase, notes: [], curedFacts: new Set(), judged: () => {} };
+    const both = { source: side().source, plan: report.plan };
+    const context = { state, change: { base: both, head: both }, failOn };
+    const linted = { result: { findings: [], suppressed: [], servers: [] } };
+    expect(await failoverStep(context, linted, [])).toEqual(block);
+    expect(state.failover.regressions).toMatchObject([{ kind: 'handover-gone', isSure: false }]);
+  },
+);
 
 test.each([
   ['control-single', 0, []],

@@ -202,6 +202,15 @@ describe('a cure of a deletion', () => {
     expect(await objections({ 'round-1': deleted(aim, false) })).toEqual([]);
   });
 
+  test('is tried with an aimed return if its pass had none', async () => {
+    const outcomes = {
+      'round-1': passing(),
+      'faults-of-before': deleted('waited', false),
+      'deletion-during-election': lost,
+    };
+    expect(await objections(outcomes)).toEqual(['fail']);
+  });
+
   test.each([
     ['closes the race', deleted('waited', false), []],
     ['misses again', deleted('missed', false), ['inconclusive']],

@@ -2,7 +2,7 @@
 
 import { kubeletRestart } from '../../../expectations/kubelet-restart.ts';
 import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
-import { podStartMs } from '../../../expectations/pod-start.ts';
+import { aimedHoldMs, podStartMs } from '../../../expectations/pod-start.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import { defaultFault, type FaultTarget, masteredShard } from '../../../model/fault.ts';
 import { type FaultStep, isAimed } from '../../../model/fault-step.ts';
@@ -64,9 +64,6 @@ export async function returnOnElection(
   return isKilled ? restartOnElection(context, injected, target) : 0;
 }
 
-/** A server that answers just before the first suspicion may prevent the election, ms. */
-const afterSuspicionMs = 250;
-
 /** Releases the pod so early that its successor answers right after the first suspicion. */
 async function releaseForElection(
   context: TopologyContext,
@@ -74,9 +71,8 @@ async function releaseForElection(
   target: FaultTarget,
 ): Promise<number> {
   const { recorder, topology } = context;
-  const { silenceMs, spreadMs = 0 } = injected.timing;
   const startMs = podStartMs(recorder.events, context.provider.traits.replacementDelayMs);
-  const holdMs = silenceMs - spreadMs + afterSuspicionMs - startMs;
+  const holdMs = aimedHoldMs(injected.timing, startMs);
   let silentUs: number | null = null;
   let stoppedUs: number | null = null;
   const timeoutMs = restartAfterMs(injected) ?? 0;

@@ -56,6 +56,24 @@ describe('a fix that is in force', () => {
     expect(fixFor(advice, unset, reporting(no, yes)).remedy.id).toBe('partial-coverage');
   });
 
+  test("is not withheld for the answers of another workload's servers", () => {
+    const reported = reporting({ [name]: 'no' }).reported.map((one) => ({
+      ...one,
+      workload: 'other',
+    }));
+    expect(fixFor(advice, unset, { reported }).remedy.id).toBe('partial-coverage');
+  });
+
+  test('is printed if its caveat asks for more than the servers have', () => {
+    const withCaveat = remedy({ id: 'more', title: 'More' }, shell('true'), (setup) => ({
+      ...remedies.partialCoverage.write(setup),
+      caveat: 'the clients must retry too',
+    }));
+    expect(fixFor(advising(withCaveat), unset, reporting({ [name]: 'no' })).summary).toBe(
+      'Change it; the clients must retry too',
+    );
+  });
+
   test.each([
     ['the manifests have', set, [{ [name]: 'yes' }]],
     ['cache-1 has', unset, [{ [name]: 'yes' }, { [name]: 'no' }]],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { podStartMs } from '../../../../src/expectations/pod-start.ts';
+import { aimedHoldMs, podStartMs } from '../../../../src/expectations/pod-start.ts';
 import { at } from '../../checker/small-index.ts';
 import { podOf, serverView, unreachable } from '../../topology/replication-world.ts';
 
@@ -31,3 +31,12 @@ test('is that of a replaced pod once there is one', () => {
 test("is a kubelet's shortest for pods that ran before the watch", () => {
   expect(podStartMs([pod(1000, 0), answer(2000, 0)])).toBe(600);
 });
+
+test.each([600, 3000])(
+  'a pod that starts in %d ms answers just after the first suspicion',
+  (startMs) => {
+    const answersAfterMs = (timing) => aimedHoldMs(timing, startMs) + startMs;
+    expect(answersAfterMs({ silenceMs: 5000 })).toBe(5250);
+    expect(answersAfterMs({ silenceMs: 5500, spreadMs: 500 })).toBe(5250);
+  },
+);
