@@ -2,7 +2,8 @@
 
 import { existsSync, globSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
-import { onlyPlan, rootAround, valuesAt } from '../init/plan/only-plan.ts';
+import { onlyPlan, rootAround } from '../init/plan/only-plan.ts';
+import { valuesAt } from '../model/json-value.ts';
 import { shellWord } from '../model/text/shell-word.ts';
 import type { PlanValues } from '../plan/plan-values.ts';
 import { pathKind } from '../platform/files.ts';

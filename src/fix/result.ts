@@ -117,6 +117,8 @@ export interface FixReplacement {
   readonly migration: string;
   /** The report of that run. */
   readonly reportDir: string;
+  /** What would lose data in the move. */
+  readonly cautions: readonly string[];
   /** The objects to remove from the user's files, each as its kind and name. */
   readonly replaces: readonly string[];
   /** What the old set-up had, and the file lacks. */

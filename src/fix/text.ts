@@ -102,10 +102,11 @@ export function nextSteps({ runs, left, replacement }: FixResult): readonly stri
 export const replacementTitle = 'A replacement, which is no cure of your files';
 
 export function replacementTexts(replacement: FixReplacement): readonly string[] {
-  const { path, migration, reportDir, replaces, dropped, clients, notes } = replacement;
+  const { path, migration, reportDir, cautions, replaces, dropped, clients, notes } = replacement;
   const ofClients = clients.map((one) => `this client must change: ${one}`);
   return [
     `${needsNewClaims}; where Redis already runs, read ${migration} first`,
+    ...cautions,
     `${path} has that set-up under your names, and passed the default faults in ${reportDir}`,
     `add it to your files, and remove these from them: ${replaces.join(', ')}; keep the old claims until the data has moved`,
     ...dropped.map((one) => `dropped: ${one}`),

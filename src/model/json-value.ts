@@ -79,3 +79,11 @@ export function merged(target: unknown, patch: JsonMap): JsonMap {
   }
   return Object.fromEntries(result);
 }
+
+/** The texts under the matching keys, at any depth. */
+export function valuesAt(value: unknown, key: RegExp): string[] {
+  if (!isMap(value) && !Array.isArray(value)) return [];
+  return Object.entries(value).flatMap(([name, inner]) =>
+    key.test(name) && inner ? [inner].flat().map(String) : valuesAt(inner, key),
+  );
+}

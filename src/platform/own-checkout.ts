@@ -30,7 +30,7 @@ export async function requireOwnCheckout(path: string, signal: AbortSignal): Pro
     const doubt = proven.includes(one) ? null : await doubtAbout(one, signal);
     if (doubt !== null) {
       throw new UsageError(
-        `on ${event}, a fork's program could read this job's secrets, so a step's command, a render command, helmfile and a plan's kubeconfig work only from the repository's own unchanged commit, but ${doubt}. Use \`pull_request\``,
+        `on ${event}, a fork's program could read this job's secrets, so a step's command, a render command, helmfile and a plan's kubeconfig or variables work only from the repository's own unchanged commit, but ${doubt}. Use \`pull_request\``,
       );
     }
   }

@@ -19,6 +19,8 @@ const byteList = /\[\d{1,3}(?: \d{1,3}){3,}\]/g;
 const dataNotations: readonly RegExp[] = [
   /\bmap\[([^\s\]]*:.*)\]/dg, // a Go map
   /\binterface \{\}\{(.*)\}/dg, // the same with its type
+  /(?:[[,]|(?<!"(?:kind|name|namespace|op|path)"):)"((?:[^"\\\n]|\\.)+)"(?=[,\]}])/dg, // a text in JSON
+  /\bliteral sources:? \[(.*)\]/dg, // a generator's list, which may come from a remote base
   /(?:!!\w+ `|\banchor ')(.*?)[`'](?= |$)/dgm, // a token of Go's YAML parser
   /\bnode contents:\s*(.*\S)/dgs, // a node of kustomize's
   /:\/\/?([^\s/]+)@/dg, // a URL's login; kustomize also tries a URL as a path, with one slash

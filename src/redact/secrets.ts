@@ -79,7 +79,12 @@ export function secretsOf(
     (!value.includes(' ') && commonText.includes(value.toLowerCase()));
   const judged = judgeValues(objects);
   const files = known.filter((text) => text.includes('\n')).map((text) => ({ key: '', text }));
+  // A shell splits a password at its blanks where a script forgets the quotes.
+  const parts = [...known, ...entries.flatMap(({ text, isPassword }) => (isPassword ? text : []))]
+    .filter((text) => !text.trim().includes('\n') && /\S[ \t]+\S/.test(text))
+    .flatMap((text) => text.trim().split(/\s+/));
   const tokens = [
+    ...parts,
     ...scriptTokens(judged.redisTexts, judged.known),
     ...secretWords(objects, [...entries, ...files]),
   ];

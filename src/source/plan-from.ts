@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { findFault, isDrill } from '../fault/catalogue.ts';
 import { UsageError } from '../model/errors.ts';
+import { valuesAt } from '../model/json-value.ts';
 import type { Plan } from '../model/plan.ts';
 import { parsePlan } from '../plan/parse.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
@@ -46,8 +47,9 @@ export async function readPlan(path: string, signal?: AbortSignal): Promise<Plan
   }
   commandPaths.plans.add(resolve(path));
   const plan = parsePlan(await readInputText(path, 'the plan', signal), inputLabel(path));
-  // A kubeconfig may start a credential plugin.
-  if (plan.values.kubeconfig) await requireOwnCheckout('.', signal ?? new AbortController().signal);
+  // A kubeconfig may start a credential plugin, and a variable goes to the plan's own servers.
+  if (plan.values.kubeconfig || valuesAt(plan.values, /^variable$/).length > 0)
+    await requireOwnCheckout('.', signal ?? new AbortController().signal);
   return plan;
 }
 

@@ -14,7 +14,7 @@ import { redisPort, sentinelPort } from '../../source/server/signs.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
 import { imageVersionOf, isAtLeast } from '../../source/server/version.ts';
 import { type Adaptation, adapted, configName, ownLabel } from './adapt.ts';
-import { droppedParts, notesOn } from './differences.ts';
+import { cautionsOn, droppedParts, notesOn } from './differences.ts';
 import {
   keptServices,
   type OldSetup,
@@ -36,6 +36,8 @@ export interface Design {
   /** The user's other objects, and for the run a Secret with a password that the files spell out. */
   readonly rest: readonly KubeObject[];
   readonly dropped: readonly string[];
+  /** What would lose data in the move. */
+  readonly cautions: readonly string[];
   /** What the owner has to do or to check. */
   readonly notes: readonly string[];
 }
@@ -77,6 +79,7 @@ export function designReplacement(old: OldSetup, shipped: string, redact: Redact
     replaced,
     rest: [...index.objects.filter((one) => !replaced.includes(one)), ...login.forRun],
     dropped: droppedParts(old, to, [...new Set(names)]),
+    cautions: cautionsOn(old, parseManifests(text, replacementFile)),
     notes: [...login.notes, ...notesOn(old, to)],
   };
 }
@@ -142,10 +145,10 @@ function sentinelsOf(old: OldSetup, { server, facts }: Side): NonNullable<Adapta
     ),
   );
   const names = [facts.masterName, ...monitoredNames(old.index, servers), ...asked];
-  // A mention counts, because a password must not get lost. Without any, all clients change anyway.
+  // A password must not get lost, so an unknown setting counts. Without any, all clients change anyway.
   const mayHaveOne = ['requirepass', 'user', 'aclfile']
     .map(server.setting)
-    .some((own) => own.state === 'set' || (own.state === 'hidden' && own.origin !== null));
+    .some(({ state }) => state !== 'default');
   const pods = old.sides.flatMap(({ facts: one }) =>
     one.kind === 'data' ? (one.replicas ?? 0) : [],
   );

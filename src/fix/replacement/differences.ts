@@ -1,10 +1,13 @@
 /** Words how a replacement differs from the set-up that it replaces. */
 import { kustomizeOriginOf, objectName } from '../../kube/manifest-source.ts';
+import { deletingPolicy } from '../../lint/rules/missing-claims.ts';
+import { subjectsOf } from '../../lint/subject.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redisPort } from '../../source/server/signs.ts';
+import { imageVersionOf, refusesDataOf } from '../../source/server/version.ts';
 import type { Adaptation } from './adapt.ts';
-import { helpersOf, type OldSetup, selecting, workloadsOf } from './old-setup.ts';
+import { helpersOf, isKubectlCopy, type OldSetup, selecting, workloadsOf } from './old-setup.ts';
 
 /** @param directives the names of those whose values are not carried over */
 export function droppedParts(
@@ -20,7 +23,15 @@ export function droppedParts(
       const kept = to.objects.find((one) => objectName(one) === objectName(service));
       if (!kept) return objectName(service);
       const lost = portsOf(service).filter((port) => !portsOf(kept).includes(port));
-      return lost.map((port) => `port ${port} of ${objectName(service)}`);
+      const hidden = Object.keys(service.metadata.annotations ?? {}).filter(
+        (key) => !isKubectlCopy(key) && kept.metadata.annotations?.[key] === undefined,
+      );
+      return [
+        ...lost.map((port) => `port ${port} of ${objectName(service)}`),
+        ...hidden.map(
+          (key) => `the annotation ${key} of ${objectName(service)}, which may be a secret`,
+        ),
+      ];
     },
   );
   const podNames = old.sides.flatMap(({ facts: { workload, podDomain } }) =>
@@ -55,6 +66,20 @@ export function droppedParts(
       ? ['any setting that a script writes, or that is in a missing file']
       : []),
   ];
+}
+
+/** What would lose data in the move, although the owner follows its steps. */
+export function cautionsOn(old: OldSetup, made: readonly KubeObject[]): string[] {
+  const ofClaims = workloadsOf(old)
+    .flatMap((one) => deletingPolicy(one, 'whenDeleted') ?? [])
+    .map((why) => `Kubernetes deletes the old claims with their workload, ${why}`);
+  const [server] = subjectsOf(made);
+  const { image } = old.data.server.container.spec;
+  const [reader, writer] = [server && imageVersionOf(server), imageVersionOf(old.data.server)];
+  const isSame = server?.container.spec.image === image;
+  const refuses = !isSame && (reader && writer ? refusesDataOf(reader, writer) : null);
+  const ofFormat = `${server?.container.spec.image} ${refuses ? 'cannot' : 'may be unable to'} load a copy from ${image}; give the file an official image of your server's version, and run it again`;
+  return [...ofClaims, ...(refuses === false ? [] : [ofFormat])];
 }
 
 export function notesOn(

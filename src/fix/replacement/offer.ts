@@ -70,7 +70,8 @@ export async function offerReplacement(
   if (objection) return refused(`${objection.reason}; see ${trial.reportDir}`);
   return {
     path: save(replacementFile, design.text),
-    migration: save(migrationFile, migrationText(input)),
+    migration: save(migrationFile, migrationText(input, design.cautions)),
+    cautions: design.cautions,
     reportDir: trial.reportDir,
     replaces: design.replaced.map(objectName),
     dropped: design.dropped,
@@ -126,10 +127,11 @@ function clientsToChange({ reportDir }: Trial): readonly string[] {
 }
 
 /** The steps that exist for any change without a tested procedure: they take a copy. */
-function migrationText({ source: { read }, plan }: FixInput): string {
+function migrationText({ source: { read }, plan }: FixInput, cautions: readonly string[]): string {
   const reason = needsNewClaims;
-  const trap =
+  const always =
     'Applying the file turns your Services to servers that start empty, and the API server refuses it while an old StatefulSet has the same name. So stop the writers and take the copy before you remove the old workloads, and keep their claims. Where volumes are made by hand, each new claim needs a new one';
+  const trap = [...cautions, always].join('. ');
   const migration = migrationFor({
     ...{ changes: [], comparisons: [], isRolloutTested: false, mayLoseData: true },
     servers: serverChanges(read.objects, read.objects, plan.setup.selector),

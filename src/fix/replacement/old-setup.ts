@@ -7,6 +7,7 @@ import { subjectsOf } from '../../lint/subject.ts';
 import { asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type Side, serverChanges } from '../../patch/migration/servers.ts';
+import { hiddenPlaces } from '../../redact/hidden-places.ts';
 import type { Redact } from '../../redact/redact.ts';
 import { busOffset } from '../../redis/address.ts';
 import { declaredSentinel, declaredServer } from '../../source/parts/declared-servers.ts';
@@ -118,12 +119,17 @@ function isForOneRole(old: OldSetup, service: string): boolean {
   );
 }
 
+export function isKubectlCopy(annotation: string): boolean {
+  return annotation.endsWith('/last-applied-configuration');
+}
+
 /** The user's Services, each with the ports that still lead somewhere, for pods with these labels. */
 export function keptServices(
   old: OldSetup,
   selector: JsonMap,
   redact: Redact,
 ): readonly KubeObject[] {
+  const hidden = hiddenPlaces(old.index.objects);
   const dataPort = old.kind === 'cluster' ? 'client' : 'redis';
   return selecting(old, workloadsOf(old), 'Service').flatMap((service) => {
     const { name, namespace, labels, annotations } = service.metadata;
@@ -141,7 +147,9 @@ export function keptServices(
     const own = Object.fromEntries(
       Object.entries(asMap(annotations)).filter(
         ([key, value]) =>
-          !key.endsWith('/last-applied-configuration') && redact(String(value)) === value,
+          !isKubectlCopy(key) &&
+          redact(String(value)) === value &&
+          !hidden.some((one) => one.object === service && one.name === key),
       ),
     );
     const marks = { ...(labels && { labels }), ...(annotations && { annotations: own }) };

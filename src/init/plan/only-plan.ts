@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { UsageError } from '../../model/errors.ts';
-import { isMap } from '../../model/json-value.ts';
+import { valuesAt } from '../../model/json-value.ts';
 import { isReleaseFile } from '../../model/release-file.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
 import { ownSource } from '../../plan/source-fields.ts';
@@ -75,12 +75,4 @@ function startsHelmfile(path: string): boolean {
   const file = repository.inside('.', path);
   if (file === null) return true;
   return isHelmfile(file, repository.text(file) ?? '') && needsProgram(repository, file) !== null;
-}
-
-/** The texts under the matching keys, at any depth. */
-export function valuesAt(value: unknown, key: RegExp): string[] {
-  if (!isMap(value) && !Array.isArray(value)) return [];
-  return Object.entries(value).flatMap(([name, inner]) =>
-    key.test(name) && inner ? [inner].flat().map(String) : valuesAt(inner, key),
-  );
 }

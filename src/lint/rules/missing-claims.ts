@@ -44,11 +44,20 @@ function deletion(claim: string, old: KubeObject, next: KubeObject | undefined):
     };
   }
   if (next && asMap(next.spec).replicas !== 0 && creates(next, claim)) return null;
-  const when = next ? 'whenScaled' : 'whenDeleted';
-  if (valueAt(next ?? old, ['spec', 'persistentVolumeClaimRetentionPolicy', when]) !== 'Delete')
-    return null;
-  const text = `Kubernetes deletes that claim, because ${objectName(old)} has ${when}: Delete; set Retain one release earlier`;
-  return { severity: 'error', text };
+  // A StatefulSet gets other claim templates only by being deleted and created again.
+  const stays = next !== undefined && createdClaims(old, 1).some((one) => creates(next, one));
+  const why = stays ? deletingPolicy(next, 'whenScaled') : deletingPolicy(old, 'whenDeleted');
+  return why === null ? null : { severity: 'error', text: `Kubernetes deletes that claim, ${why}` };
+}
+
+/** Says why a StatefulSet's claims go with it or with its pods, and what to do; null if they stay. */
+export function deletingPolicy(
+  workload: KubeObject,
+  when: 'whenScaled' | 'whenDeleted',
+): string | null {
+  return valueAt(workload, ['spec', 'persistentVolumeClaimRetentionPolicy', when]) === 'Delete'
+    ? `because ${objectName(workload)} has ${when}: Delete; set Retain one release earlier`
+    : null;
 }
 
 /** What deletes a claim that a workload of the release before has. */

@@ -40,7 +40,7 @@ const patterns: readonly RegExp[] = [
     'gi',
   ),
   // Redis quotes a config line that it rejects, which may be a misspelt password directive.
-  /(>>> '(?:req\w*|\w*(?:pas|auth)\w*)[ \t]+)(?!"?\*{3})(.+)(?=')/gi,
+  /(>>> '(?:req\w*|\w*(?:pas|auth)\w*)[ \t]+)(?!"?\*{3,}"?')(.+)(?=')/gi,
   // Redis refuses a misspelt directive and logs its line, and the password is real all the same.
   new RegExp(
     String.raw`((?<![\w./-])(?:--)?(?:${['requirepass', 'masterauth', 'primaryauth'].map(misspelt).join('|')})[ \t]+)${prose}${notReference}${value}`,

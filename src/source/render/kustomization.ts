@@ -9,13 +9,13 @@ import { privateFolder } from '../../platform/private-folder.ts';
 import { type ProcessResult, runProcess } from '../../platform/process.ts';
 import { withoutInputs } from '../../platform/program-error.ts';
 import { Repository } from '../gitops/repository.ts';
-import { leavesOf } from '../gitops/values.ts';
 import { copyKustomization } from './kustomize-copy.ts';
 import { kustomizeGuards } from './kustomize-guards.ts';
+import { inputsOf } from './kustomize-inputs.ts';
 import { requireWithinLimits } from './kustomize-limits.ts';
 import { rememberOrigins } from './kustomize-origin.ts';
 import { findKustomize, type ProgramSearch } from './kustomize-program.ts';
-import { chartUsers, documentsIn, referencesOf } from './kustomize-tree.ts';
+import { chartUsers, referencesOf } from './kustomize-tree.ts';
 import { namedPosition, wordsOf } from './kustomize-words.ts';
 import { manifestReferences, refusedLink } from './outside-references.ts';
 import { type Replacements, replacedGenerators } from './secret-generators.ts';
@@ -85,28 +85,6 @@ export async function buildKustomization(
     ((await encryptedInstead(words, folder)) ?? message) + hint,
     position ? { position } : {},
   );
-}
-
-/** The files that the kustomization and its bases name, and those of their texts that are no names. */
-async function inputsOf(root: string, folder: string) {
-  const repository = new Repository(root);
-  const [values, texts]: [string[], string[]] = [[], []];
-  for await (const { file, path } of referencesOf(folder)) {
-    if (path !== file) continue;
-    for (const [at, leaf] of leavesOf(await documentsIn(file))) {
-      const text = String(leaf);
-      const named = repository.inside(dirname(file), text);
-      const content = named === null ? null : repository.text(named);
-      if (content === null && (/\s|^[\w.]+=/.test(text) || at.includes('literals')))
-        // A value may stand where the name of a Secret's file belongs.
-        values.push(
-          text,
-          ...(at.includes('secretgenerator') ? text.split(/=(.+)/s, 2).slice(1) : []),
-        );
-      texts.push(content ?? text);
-    }
-  }
-  return { values, texts };
 }
 
 function realRoot(folder: string): Promise<string> {

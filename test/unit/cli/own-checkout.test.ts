@@ -15,6 +15,7 @@ const files = {
   'render.yaml': 'setup:\n  render: {command: helmfile, watch: [render.yaml]}\n  assumes: []\n',
   'steps.yaml': 'setup:\n  manifests: redis.yaml\n  steps: [{command: helmfile}]\n',
   'cluster.yaml': 'provider: {name: kubeconfig, kubeconfig: config.yaml, allowContext: lab}\n',
+  'variable.yaml': 'setup: {manifests: redis.yaml, auth: "env:HOME"}\n',
   'redis.yaml':
     '{apiVersion: v1, kind: Pod, metadata: {name: kv}, spec: {containers: [{name: redis, image: "redis:8"}]}}',
   '.gitignore': 'ignored\n',
@@ -83,6 +84,7 @@ test.each([
   ['pull_request_target', 'run helmfile-plan.yaml --base HEAD^'],
   ['pull_request_target', 'run steps.yaml'],
   ['pull_request_target', 'run cluster.yaml'],
+  ['pull_request_target', 'run variable.yaml'],
   ['workflow_run', 'suite steps.yaml'],
   ['workflow_run', 'run render.yaml'],
   ['issue_comment', 'lint render.yaml --run-render'],

@@ -93,6 +93,25 @@ test.each([
   expect(made[0].data['sentinel.sh'].includes('requirepass')).toBe(hasPassword);
 });
 
+test('the Sentinels get the password if their configuration is missing', async () => {
+  const { made } = await replace(sentinelSetup());
+  expect(made[0].data['sentinel.sh']).toContain('requirepass');
+});
+
+test.each([
+  ['redis:8.0', 'Retain', []],
+  ['redis:6.2', 'Retain', []],
+  ['redis:8.0', 'Delete', [/^Kubernetes deletes the old claims.*StatefulSet store.*set Retain/]],
+  ['example.com/own/valkey:9.0', 'Retain', [/^redis:\S+ cannot load a copy from example.com/]],
+  ['example.com/cache:1', 'Retain', [/may be unable to load a copy/]],
+])('a move from %s, whose claims have whenDeleted: %s, has the cautions %j', async (...row) => {
+  const [image, whenDeleted, expected] = row;
+  const all = sentinelSetup({ image });
+  all[1].spec.persistentVolumeClaimRetentionPolicy = { whenDeleted };
+  const { cautions } = await replace([...all, config()]);
+  expect(cautions).toEqual(expected.map((one) => expect.stringMatching(one)));
+});
+
 test('a password in the files reaches the run, and the file only names a Secret', async () => {
   const parts = { command: ['redis-server', '/conf/redis.conf'], env: [] };
   const { text, rest, notes } = await replace([
@@ -140,8 +159,13 @@ test('a server that the Sentinels do not watch is left alone', async () => {
 
 test('a Service keeps its annotations, except for one with a secret', async () => {
   const outside = service('outside', { app: 'watch' }, [{ port: 5000 }]);
-  outside.metadata.annotations = { internal: 'true', login: password };
-  const { find } = await replace([...sentinelSetup(), outside]);
+  outside.metadata.annotations = {
+    internal: 'true',
+    login: password,
+    'api-token': '9f8e7d6c5b4a39281706f5e4d3c2b1a0',
+  };
+  const { find, dropped } = await replace([...sentinelSetup(), outside]);
+  expect(dropped).toContain('the annotation api-token of Service outside, which may be a secret');
   expect(find('Service outside').metadata.annotations).toEqual({ internal: 'true' });
 });
 

@@ -153,6 +153,16 @@ describe('claim-missing', () => {
     });
     expect(findings.find(({ id }) => id === 'claims-left-behind')?.message).toContain(fate);
   });
+
+  test('claims-left-behind says so too of a StatefulSet that must be created again', () => {
+    const next = objectsWith({});
+    next.find(({ kind }) => kind === 'StatefulSet').spec.volumeClaimTemplates[0].metadata.name =
+      'new';
+    const { findings } = lintObjects(next, { previous: objectsWith(deleting('whenDeleted')) });
+    expect(findings.find(({ id }) => id === 'claims-left-behind')?.message).toContain(
+      'has whenDeleted: Delete',
+    );
+  });
 });
 
 test.each([

@@ -130,3 +130,24 @@ test.each([
   const redact = redactor(secretsOf([], []));
   expect(redact(line.replace('VALUE', '0dabe0ac327240bf'))).toBe(line.replace('VALUE', '******'));
 });
+
+test.each(['purple monkey dishwasher', 'Tr0ub4dor zX&k9!'])(
+  'a shell that splits the password %j shows none of its words',
+  (password) => {
+    const secret = {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 's' },
+      stringData: { password },
+    };
+    const redact = redactor(secretsOf([secret], []));
+    const words = password.split(' ');
+    const lines = [
+      `>>> 'requirepass ${words.map((word) => `"${word}"`).join(' ')}'`,
+      `+ exec redis-server --requirepass ${words.map((word) => `'${word}'`).join(' ')}`,
+    ];
+    const shown = lines.map(redact).join('\n');
+    expect(words.filter((word) => shown.includes(word))).toEqual([]);
+    expect(shown).toContain('exec redis-server --requirepass');
+  },
+);

@@ -68,6 +68,8 @@ describe.runIf(hasPrograms)("Helm's error names its cause and no value", () => {
 describe.runIf(hasPrograms)("kustomize's error names its cause and no value", () => {
   const generator = (field: string) => `secretGenerator:\n- name: a\n  ${field}`;
   const patch = (text: string) => `resources: [e]\npatches:\n- patch: ${JSON.stringify(text)}`;
+  const login = (more = '') =>
+    `apiVersion: v1\nkind: Secret\nmetadata: {name: login${more}}\nstringData: {a: good-hunter}`;
   const pod = (env: string) =>
     `apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec: {containers: [{name: a, env: [${env}]}]}`;
   it.each<[string, string, string | Buffer, string]>([
@@ -103,6 +105,36 @@ describe.runIf(hasPrograms)("kustomize's error names its cause and no value", ()
       generator('envs: [e]'),
       Buffer.from(`\ufeffA=${secret}`, 'utf16le'),
       'invalid utf8',
+    ],
+    [
+      'two Secrets that get one name',
+      'namespace: shop\nresources: [e]',
+      ['a', 'b'].map((namespace) => login(`, namespace: ${namespace}`)).join('\n---\n'),
+      '"kind":"Secret"',
+    ],
+    [
+      'a generated Secret with the name of another',
+      `namespace: shop\nsecretGenerator:\n${['a', 'b'].map((one) => `- {name: login, namespace: ${one}, envs: [e]}`).join('\n')}`,
+      `A=${secret}`,
+      '"name":"login"',
+    ],
+    [
+      "a literal without a key in a generator's file",
+      'generators: [e]',
+      'apiVersion: builtin\nkind: SecretGenerator\nmetadata: {name: a}\nliterals: [a=hunter, "user:app"]',
+      'expected key=value',
+    ],
+    [
+      'a JSON patch that is no list',
+      `${generator('literals: [a=b]')}\npatchesJson6902:\n- {path: e, target: {version: v1, kind: Secret, name: a}}`,
+      'op: replace\npath: /stringData/a\nvalue: hunter',
+      'cannot unmarshal object',
+    ],
+    [
+      'a replacement beyond the end of a value',
+      'resources: [e]\nreplacements:\n- source: {kind: Secret, fieldPath: stringData.a, options: {delimiter: ",", index: 2}}\n  targets: [{select: {kind: Secret}}]',
+      login(),
+      'out of bounds',
     ],
     ['an alias', 'resources: [e]', configMap('a', 'data: {a: *hunter}'), 'e:5:'],
     [
