@@ -37,6 +37,7 @@ describe.each([
   '2f699c03',
   'f47e1052',
   '9fa01e2d',
+  '4fc3ec93',
 ])('a suite folder of %s', (release) => {
   const unpack = () => unpackReleased(`${release}-suite`, at('suite'));
 

@@ -25,9 +25,12 @@ import { unpackReleased } from '../cli/released-fixture.ts';
  */
 const root = join(import.meta.dirname, '../../..');
 const read = (file: string) => readFileSync(join(root, file), 'utf8');
-const pages = globSync(['README.md', 'docs/*.md', 'docs/reference/*.md', 'bench/results.md'], {
-  cwd: root,
-});
+const pages = globSync(
+  ['README.md', 'docs/*.md', 'docs/reference/*.md', 'bench/{results,trials,charts}.md'],
+  {
+    cwd: root,
+  },
+);
 const program = /^(?:redis-k8s-chaos|npm|npx|node|act|docker|git|\S+\.sh) /;
 
 /** The commands of a page: lines of fences without a language, and code in the text. */
