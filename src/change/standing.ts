@@ -1,5 +1,6 @@
 /** How the change stands against its base, for the first line and its notes. Pure. */
 
+import { noMaster } from '../trials/failures.ts';
 import type { ChangeResult, ComparedFailure, Comparison, Note } from './result.ts';
 
 type State = ComparedFailure['state'];
@@ -14,12 +15,22 @@ export function comparisonOf(found: Found, isBlamed: boolean): Comparison | null
   if (isBlamed || (passes && found.notes.some(({ isWaiver }) => isWaiver))) return 'worse';
   if (inState(found, 'unproven').length > 0) return 'not-shown';
   if (!passes) return null;
-  if (inState(found, 'cured').length + found.curedFacts.length > 0) return 'better';
+  // A change that does not form has shown no cure, whatever lint no longer finds.
+  const forms = !found.failures.some(
+    ({ check, change }) => check === 'topology-formed' && change.failed > 0,
+  );
+  if (forms && inState(found, 'cured').length + found.curedFacts.length > 0) return 'better';
   return inState(found, 'unreached').length > 0 ? 'not-shown' : 'same';
 }
 
 const checksOf = (failures: readonly ComparedFailure[]): string =>
-  [...new Set(failures.map(({ check }) => check))].join(', ');
+  [
+    ...new Set(
+      failures.map(({ check, subject }) =>
+        subject === noMaster ? `${check} (${subject})` : check,
+      ),
+    ),
+  ].join(', ');
 
 /** Failures of one step with the same counts, each group in a clause. */
 export function countedTexts(failures: readonly ComparedFailure[]): readonly string[] {

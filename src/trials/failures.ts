@@ -28,6 +28,8 @@ export type StepOf = (faultId?: string) => Step | null;
 
 export const installStep = 'install';
 export const rolloutStep = 'rollout';
+/** The subject of a failed start in which nothing serves. */
+export const noMaster = 'no ready master';
 
 export function isSameFailure(one: Failure, other: Failure): boolean {
   return one.check === other.check && one.step === other.step && one.subject === other.subject;
@@ -83,9 +85,11 @@ export function failuresIn(
 }
 
 function subjectsOf(finding: Finding): readonly (string | null)[] {
-  const { id, client, probe, subjects = [], isTemporary } = finding;
+  const { id, client, probe, subjects = [], isTemporary, isDown } = finding;
   // An open race explains a second master, but none that stays.
   if (id === 'single-master') return isTemporary ? [null] : [null, 'to the end'];
+  // A set-up that serves without a replica explains none that does not serve.
+  if (isDown) return [null, noMaster];
   const named = subjects.map(({ kind, name }) => (namedKinds.includes(kind) ? name : kind));
   return named.length > 0 ? named : [client ?? probe ?? null];
 }

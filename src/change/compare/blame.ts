@@ -21,6 +21,8 @@ export interface Outcome {
   readonly isDecided: boolean;
   /** The run is itself the repeat of an undecided one. */
   readonly isRepeat?: boolean;
+  /** The rank of the last fault that it met, which may come after a failure. */
+  readonly reached?: number;
 }
 
 export interface Decision {
@@ -45,16 +47,22 @@ const failsStep =
     run.failures.some((one) => one.step === step);
 
 /** The rank of a run's first failure. A check of the whole run is before no step. */
-export function failedAt({ failures }: Outcome): number {
+function failedAt({ failures }: Outcome): number {
   const inSteps = failures.filter(({ step, rank }) => step !== installStep || rank === 0);
   return Math.min(...inSteps.map(({ rank }) => rank));
+}
+
+/** The rank of the last step that a run with a failure shows. */
+export function endedAt(run: Outcome): number {
+  const first = failedAt(run);
+  return first === 0 ? 0 : Math.max(first, run.reached ?? 0);
 }
 
 /** Whether the run's own failure kept it from showing that one. */
 const hides =
   ({ rank, check }: SeenFailure) =>
   (run: Outcome) =>
-    failedAt(run) < rank || (run.failures.length > 0 && run.open.includes(check));
+    endedAt(run) < rank || (run.failures.length > 0 && run.open.includes(check));
 
 /** Lost writes and consistency violations count at once. */
 function needsRepeat({ check, finding }: SeenFailure): boolean {

@@ -7,7 +7,7 @@ import { type Finding, isStalled } from '../../model/verdict/finding.ts';
 import { failuresIn, isSameFailure, type StepOf, withOpenRaces } from '../../trials/failures.ts';
 import type { RunHead, Trial } from '../../trials/trial.ts';
 import type { Change } from '../change.ts';
-import { blame, type Decision, failedAt, type Outcome, type Side } from '../compare/blame.ts';
+import { blame, type Decision, endedAt, type Outcome, type Side } from '../compare/blame.ts';
 import type { Block, RunningContext } from '../context.ts';
 import type { ChangeRun } from '../result.ts';
 import { blockAfter, gateRun, isBlocking } from './gate.ts';
@@ -96,6 +96,7 @@ export async function runExperiment(
       failures,
       open: open.map(({ id }) => id),
       isDecided: hasVerdict && (verdict === 'pass' || failures.length > 0) && !open.some(isStalled),
+      reached: Math.max(0, ...trial.report.faults.map(({ id }) => stepOf(id)?.rank ?? 0)),
       isRepeat: trial.report.environment.secondRun !== undefined,
     });
   }
@@ -170,7 +171,7 @@ export async function gateExperiment(
     ...(warnings && { warnings }),
   };
   const controls = samples.base.filter(({ isDecided }) => isDecided);
-  const baseFailsAt = controls.length > 0 ? Math.max(...controls.map(failedAt)) : Infinity;
+  const baseFailsAt = controls.length > 0 ? Math.max(...controls.map(endedAt)) : Infinity;
   let block = gate(trial, report);
   if (steady) {
     state.judged('fail');

@@ -3,7 +3,7 @@
 import { type FaultList, type FaultStep, sentinelStep, withList } from '../../model/fault-step.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { checkIds } from '../../model/verdict/checks.ts';
-import { serversOf } from '../../source/server/server.ts';
+import { type Server, serversOf } from '../../source/server/server.ts';
 import type { Source } from '../../source/source.ts';
 import { stepNames, stepsOfList } from '../../trials/failures.ts';
 import type { Trial } from '../../trials/trial.ts';
@@ -30,16 +30,19 @@ export async function installStep(context: ExperimentContext): Promise<Block | n
   async function control(): Promise<Experiment['control']> {
     if (!change.base) return change.from.why;
     const compared = { ...context, change };
+    let keepGoing = plan.faults.keepGoing ?? false;
     const ofBase: Experiment['again'] = async (head) => {
       const own = basePlan(compared);
       const purpose = 'the base, to see whether it fails too';
-      const list = listForBase(faultList, compared.change.base.source);
+      const list = listForBase(faultList, compared.change.base.source, compared.change.head.source);
       const same = {
         ...own,
-        faults: { ...withList(plan.faults, list), claims: own.faults.claims },
+        faults: { ...withList(plan.faults, list), claims: own.faults.claims, keepGoing },
       };
       const trial = await runInBase(compared, { ...head, purpose }, same);
       state.factsOfBase ??= factsOf(trial);
+      // A further run is for a failure that this one lacks, so no old failure may end it before that.
+      keepGoing = true;
       return trial;
     };
     return (await whyShared(context)) ?? ofBase;
@@ -85,9 +88,20 @@ export function rulingOnInstall(
   });
 }
 
+/** The change's list, as far as the base can meet it on equal terms. */
+export function listForBase(given: FaultList, base: Source, head: Source): FaultList {
+  const [old, now] = [serversOf(base.objects), serversOf(head.objects)];
+  const list = withoutLoneSentinel(given, old);
+  const pods = (servers: readonly Server[]): number =>
+    servers.reduce((sum, { replicas }) => sum + (replicas ?? Infinity), 0);
+  // A lone server may return to its snapshot. A first replica ends that allowance, and adds no loss.
+  return pods(old) === 1 && pods(now) > 1
+    ? { ...list, steps: list.steps.map((step) => ({ ...step, crash: false })) }
+    : list;
+}
+
 /** A base whose Sentinels have no pods of their own meets the other faults. */
-export function listForBase(list: FaultList, { objects }: Source): FaultList {
-  const servers = serversOf(objects);
+function withoutLoneSentinel(list: FaultList, servers: readonly Server[]): FaultList {
   const hasData = (workload: KubeObject): boolean =>
     servers.some((one) => one.workload === workload && one.kind === 'data');
   // An operator's pods are in no file.

@@ -63,6 +63,7 @@ export const finding = object('What one check found', {
     ),
   ),
   isTemporary: optional(flag('For a failure of single-master: the second master did not stay')),
+  isDown: optional(flag('For a failure of topology-formed: no ready pod answered as a master')),
   client: optional(text('The id of the client library that the check is about')),
   probe: optional(text('The name of the probe that the check is about')),
   subjects: optional(

@@ -94,6 +94,20 @@ describe.concurrent('a master and its replicas without Sentinels', () => {
     expect(report.faults.map(({ mode }) => mode)).toEqual(['restarted']);
     expect(finding(report, 'replication-restored').verdict).toBe('pass');
   });
+  test('fails a crash with only snapshots, also if the replicas name the master’s Service', {
+    tags: 'nightly',
+  }, async () => {
+    using workspace = openWorkspace();
+    const file = join(workspace.dir, 'all.yaml');
+    const text = readFileSync(join(folder, 'all.yaml'), 'utf8')
+      .replaceAll('--appendonly yes', '--save 3600 1')
+      .replace(/--replicaof \S+/, '--replicaof redis-master');
+    writeFileSync(file, text);
+    const ended = await runForVerdict(workspace, [...given, '--manifests', file]);
+    const { report } = readReport(workspace.reportDir);
+    expect(finding(report, 'counter-continuity').verdict, ended.stderr + ended.stdout).toBe('fail');
+    expect(report.faults.map(({ verdict }) => verdict)).toEqual(['pass', 'fail']);
+  });
   test('fails when a master restarts empty and its replicas copy that, and passes with its patch', async () => {
     using workspace = openWorkspace();
     const file = join(workspace.dir, 'all.yaml');

@@ -60,6 +60,7 @@ test.each([
   ['a new open race', [run(...race)], [run()], 'fail', 'cbcbb'],
   ['a race that is open once', [run(...race), run()], [run()], 'pass', 'cbc'],
   ['a step that the base never reaches', [run('data-kept crash')], [ghosts], 'pass', 'cbbb'],
+  ['a step that the base passes after its failure', [run('data-kept crash')], [ghosts, { ...ghosts, reached: 2 }], 'fail', 'cbbb'],
   ['a step that the base reaches once', [run('data-kept crash')], [ghosts, run(), ghosts], 'fail', 'cbbb'],
   ['a check that the failure of the base leaves open', [run('ip-rewrite')], [{ ...ghosts, open: ['ip-rewrite'] }], 'pass', 'cbbb'],
   ['two sides that never form', [run('topology-formed install')], [run('topology-formed install')], 'pass', 'cb'],

@@ -50,7 +50,7 @@ async function check(
     request: more = {},
   } = {},
 ) {
-  const [kinds, places, work] = [[], [], process.cwd()];
+  const [kinds, places, plans, work] = [[], [], [], process.cwd()];
   const ended = { beside: Promise.withResolvers(), 'fresh-install': Promise.withResolvers() };
   async function run(order, { onFirstFault, launch }) {
     const { plan } = order;
@@ -58,6 +58,7 @@ async function check(
     const kind = isEarly ? 'beside' : kindOf(order);
     places.push([basename(order.cwd ?? process.cwd()), relative(work, plan.reportDir)]);
     kinds.push(kind);
+    plans.push(plan);
     const folder = openReportFolder(plan.reportDir);
     onFirstFault?.({ freshInstall: freshInstall([]), ...installed });
     if (jobs > 1 && kind !== first && kinds.length <= 2) await ended[first].promise;
@@ -83,6 +84,7 @@ async function check(
     ...(await checkAgainstRef(request, running, new AbortController().signal)),
     kinds,
     places,
+    plans,
     said,
   };
 }
@@ -276,6 +278,29 @@ describe('a fresh install that fails', () => {
     });
     expect(result.kinds).toEqual(['fresh-install', 'control', 'control', 'control']);
     expect(headline()).toContain('it cures topology-formed in install');
+  });
+
+  const down = { ...outcome({ id: 'topology-formed', isDown: true }), faults: [] };
+
+  test('without a ready master is worse than a base that serves, but does not form', async () => {
+    const result = await check({ 'fresh-install': [down], control: [unformed] });
+    expect(result).toMatchObject({ blocks: true, comparison: 'worse' });
+    expect(headline()).toContain('it fails topology-formed (no ready master) in install');
+  });
+
+  test('to form is no better than the base, whatever else it cures', async () => {
+    const result = await check({ 'fresh-install': [unformed], control: [down] });
+    expect(result).toMatchObject({ blocks: false, comparison: 'same' });
+  });
+
+  test('behind a failure of the base has the base go on to that step', async () => {
+    const faults = ['f1', 'f2'].map((id) => ({ ...faultOf({}), id }));
+    const result = await check({
+      'fresh-install': [{ ...outcome({ id: 'data-kept', faultId: 'f2' }), faults }],
+      control: [outcome(old), { ...outcome(old), faults }],
+    });
+    expect(result.plans.map((one) => one.faults.keepGoing)).toEqual([false, false, true, true]);
+    expect(result).toMatchObject({ blocks: true, comparison: 'worse' });
   });
 
   const unknown = outcome({ id: 'promotion' });

@@ -59,12 +59,24 @@ describe('the diff', () => {
   });
 });
 
+const sourceOf = (text) => ({ objects: parseManifests(text, 'redis.yaml') });
+
+test('a lone base may return to its snapshot only while the change has no replica', () => {
+  const lone = readFileSync(
+    join(import.meta.dirname, '../../../manifests/standalone.yaml'),
+    'utf8',
+  );
+  const mayReturn = (base, head) =>
+    listForBase({ steps: [crashStep] }, sourceOf(base), sourceOf(head)).steps[0].crash;
+  expect(mayReturn(lone, lone)).toBe(true);
+  expect(mayReturn(lone, healthy)).toBe(false);
+  expect(mayReturn(healthy, healthy)).toBe(true);
+});
+
 test('the base meets the deletion of a Sentinel only if its Sentinels have pods of their own', () => {
   const steps = [sentinelStep, crashStep].map((step) => ({ ...step, byDefault: true }));
   const faultsOf = (text) =>
-    listForBase({ steps }, { objects: parseManifests(text, 'redis.yaml') }).steps.map(
-      ({ fault }) => fault,
-    );
+    listForBase({ steps }, sourceOf(text), sourceOf(healthy)).steps.map(({ fault }) => fault);
   expect(faultsOf(healthy)).toEqual(['sentinel-delete', 'process-kill']);
   const sidecars = readFileSync(join(import.meta.dirname, '../../../manifests/sentinel.yaml'));
   expect(faultsOf(String(sidecars))).toEqual(['process-kill']);

@@ -20,6 +20,7 @@ const named = (report, stepOf) =>
 // biome-ignore format: one case in each line
 test.each([
   [{ id: 'topology-formed' }, ['topology-formed 0 null']],
+  [{ id: 'topology-formed', isDown: true }, ['topology-formed 0 null', 'topology-formed 0 no ready master']],
   [{ id: 'promotion', faultId: 'f1.2' }, ['promotion 1 null']],
   [{ id: 'promotion', faultId: 'f3' }, ['promotion 2 null']],
   [{ id: 'data-kept', faultIds: ['f2', 'f4'] }, ['data-kept 2 null', 'data-kept 3 null']],

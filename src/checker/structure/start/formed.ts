@@ -24,8 +24,22 @@ import { violationsBefore } from './violations-before.ts';
  * could be judged.
  */
 export function formedFinding(run: RunIndex): Finding | null {
-  const [fault] = run.faults;
   const start = startPeriod(run);
+  const found = judgedStart(start);
+  return found?.verdict === 'fail' && !hasReadyMaster(start.world)
+    ? { ...found, isDown: true }
+    : found;
+}
+
+function hasReadyMaster(world: WorldState): boolean {
+  return livePods(world).some(
+    ({ uid, ready }) => ready && world.views.get(uid)?.server?.replication.role === 'master',
+  );
+}
+
+function judgedStart(start: StartPeriod): Finding | null {
+  const { run } = start;
+  const [fault] = run.faults;
   const aborted = abortedStart(start);
   if (aborted) return aborted;
   if (!fault && run.events.some(({ kind }) => kind === 'infrastructure')) return null;

@@ -97,7 +97,7 @@ export async function injectFault(
     if (aimed.id === 'f1' || !(error instanceof UnsuitableFaultError)) throw error;
     throw new NoFaultTarget(error.message, { cause: error });
   });
-  const hasReplicas = expectation.shards.some(({ members }) => members.length > 1);
+  const hasReplicas = context.topology.hasReplicas(recorder.world);
   if (mayReturnToSnapshot(step, fault) && !hasReplicas && !joint)
     await recordLastSnapshot(context, injection, aimed);
 
