@@ -70,13 +70,16 @@ export function notesOnFailures(
   failures: readonly ComparedFailure[],
   blocks: boolean,
 ): readonly Note[] {
+  // A check that is new for one subject has got worse, although it is old for another.
+  const gotWorse = ({ check, step }: ComparedFailure): boolean =>
+    inState({ failures }, 'new').some((one) => one.check === check && one.step === step);
   const note = (
     state: State,
     title: string,
     text: (counts: string) => string,
     more = {},
   ): Note[] => {
-    const some = inState({ failures }, state);
+    const some = inState({ failures }, state).filter((one) => !gotWorse(one));
     const causes = [...new Set(some.flatMap(({ cause }) => cause ?? []))].join(', ');
     const whole = `${text(countedTexts(some).join('; '))}${causes && `. Cause: ${causes}`}`;
     return some.length === 0 ? [] : [{ level: 'warning', title, text: whole, ...more }];

@@ -82,7 +82,9 @@ export function secretsOf(
   // A shell splits a password at its blanks where a script forgets the quotes.
   const parts = [...known, ...entries.flatMap(({ text, isPassword }) => (isPassword ? text : []))]
     .filter((text) => !text.trim().includes('\n') && /\S[ \t]+\S/.test(text))
-    .flatMap((text) => text.trim().split(/\s+/));
+    .flatMap((text) => text.trim().split(/\s+/))
+    // Redis takes a word that looks like an option for a directive, and quotes that in lower case.
+    .flatMap((word) => (word.startsWith('--') ? [word, word.slice(2).toLowerCase()] : word));
   const tokens = [
     ...parts,
     ...scriptTokens(judged.redisTexts, judged.known),

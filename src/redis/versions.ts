@@ -67,7 +67,7 @@ export const listedFrom = '6.0';
 export const removedOption = 'gopher-enabled';
 /** The last minor version of each series of Redis that has ended. */
 export const lastMinors: Readonly<Record<number, number>> = { 3: 2, 4: 0, 5: 0, 6: 2, 7: 4 };
-/** A lower number in a tag is the version of somebody's own image. */
+/** A lower number in a tag is the version of a custom image. */
 export const firstMajors = { redis: 3, valkey: 7 } as const;
 /** Valkey left the RDB formats from 12 to 79 to Redis, and reads none of those. */
 export const lastSharedFormat = 11;

@@ -34,7 +34,9 @@ export async function inputsOf(
           text,
           ...(at.includes('secretgenerator') ? text.split(/=(.+)/s, 2).slice(1) : []),
         );
-      for (const value of valuesIn(content ?? text))
+      // kustomize takes a line of an env file that lacks its key for a key.
+      const keyless = at.includes('envs') ? (content?.match(/^[^=\r\n]+$/gm) ?? []) : [];
+      for (const value of [...keyless, ...valuesIn(content ?? text)])
         if (value.length >= minValueLength) values.push(value);
       texts.push(content ?? text);
     }

@@ -286,6 +286,7 @@ describe('a fresh install that fails', () => {
     const result = await check({ 'fresh-install': [down], control: [unformed] });
     expect(result).toMatchObject({ blocks: true, comparison: 'worse' });
     expect(headline()).toContain('it fails topology-formed (no ready master) in install');
+    expect(read('report/comment.md')).not.toContain('cannot get worse');
   });
 
   test('to form is no better than the base, whatever else it cures', async () => {

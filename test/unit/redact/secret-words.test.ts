@@ -151,3 +151,9 @@ test.each(['purple monkey dishwasher', 'Tr0ub4dor zX&k9!'])(
     expect(shown).toContain('exec redis-server --requirepass');
   },
 );
+
+test('a word of a password that Redis took for a directive is hidden', () => {
+  const stringData = { password: 'marmot --Qz7vKx92mP' };
+  const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 's' }, stringData };
+  expect(redactor(secretsOf([secret], []))(">>> 'qz7vkx92mp'")).toBe(">>> '******'");
+});

@@ -136,6 +136,12 @@ describe.runIf(hasPrograms)("kustomize's error names its cause and no value", ()
       login(),
       'out of bounds',
     ],
+    [
+      'an env file without keys',
+      generator('envs: [e]'),
+      'good hunter\ngood hunter\n',
+      'repeats the key',
+    ],
     ['an alias', 'resources: [e]', configMap('a', 'data: {a: *hunter}'), 'e:5:'],
     [
       'a duplicate',
