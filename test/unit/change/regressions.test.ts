@@ -181,12 +181,15 @@ test.each([
         pod?.uid === target.uid && pod.containers.every(({ state }) => state === 'terminated'),
     );
     const run = indexEvidence(evidenceOf(stored));
-    const events = run.events.map((one) => {
-      if (one.atUs === stopped.atUs && one.kind === 'pod')
-        return { ...one, atUs: one.atUs + s * 1e6 };
-      return one.atUs === deleted.atUs && one.kind === 'pod'
-        ? { ...one, pod: { ...one.pod, graceSeconds: 30 } }
-        : one;
+    // A quick server has stopped by the first poll, so the two moments may be one event.
+    const containers = deleted.pod.containers.map((one) => ({ ...one, state: 'running' }));
+    const events = run.events.flatMap((one) => {
+      if (one.pod?.uid !== target.uid || one.atUs < deleted.atUs) return one;
+      if (one.atUs > deleted.atUs) return [];
+      return [
+        { ...one, pod: { ...one.pod, containers, graceSeconds: 30 } },
+        { ...stopped, atUs: stopped.atUs + s * 1e6 },
+      ];
     });
     const faults = run.faults.map((one) => ({ ...one, endUs: Infinity }));
     expect(failoverFacts({ ...run, events, faults }, stored.report).stops[0].overGrace).toEqual(

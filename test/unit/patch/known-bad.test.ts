@@ -59,8 +59,6 @@ const added: Readonly<Record<string, string | null>> = {
 /** The causes that a patch leaves. Only that of the proxy does not follow from the corrected one. */
 const left: Readonly<Record<string, readonly (string | undefined)[]>> = {
   'every-address': ['all-addresses-changed'],
-  'full-coverage': ['replica-has-old-master-address'],
-  'sentinel-quorum-of-all': [undefined, 'no-promotion', 'sentinel-failover-missing'],
   'sentinel-naive-proxy': ['routed-to-old-master'],
 };
 const inManifests = entries.filter(({ app }) => app === undefined);

@@ -38,7 +38,9 @@ test.each(entries)('$name fails $failingCheck for its own reason, with a fix', (
   // The warnings and notes between the figures and the paths do not count.
   const figures = lines.findIndex((line) => line.startsWith('  Result '));
   const notes = lines.lastIndexOf('') - lines.indexOf('', figures);
-  expect(lines.length - notes).toBeLessThanOrEqual(40);
+  // A patch that needs a migration takes further lines to say so.
+  const limit = report.patch?.migrations ? 42 : 40;
+  expect(lines.length - notes).toBeLessThanOrEqual(limit);
   const unwrapped = lines.map((line) => line.trim()).join(' ');
   expect(unwrapped).toContain(`[${entry.cause}]`);
   expect(unwrapped.split(`${fix?.summary}`)).toHaveLength(2);

@@ -13,7 +13,7 @@ import { ownSetup } from '../../../support/own-setup.ts';
 import { corrected, lintFix } from '../../../support/remedied.ts';
 import { sentinelView, worldOf } from '../../topology/replication-world.ts';
 import { explained, failed, noDiagnosis } from '../causes/build-context.ts';
-import { evidenceOf, knownBadRun } from '../stored/stored-run.ts';
+import { evidenceOf, storedRun } from '../stored/stored-run.ts';
 
 const serversIn = (objects) => factsOfServers({ objects, selector: null });
 const advising = (change, more = {}) => ({ summary: 'Change it', at: [], remedy: change, ...more });
@@ -168,7 +168,7 @@ describe('a fix that asks the Sentinels', () => {
   });
 
   test('takes the cause of the failed promotion', () => {
-    const { findings } = evaluate(evidenceOf(knownBadRun('sentinel-quorum-of-all')));
+    const { findings } = evaluate(evidenceOf(storedRun('no-quorum')));
     const finding = findings.find(({ id }) => id === 'replication-restored');
     expect(finding.cause.id).toBe('sentinel-quorum-lost');
     expect(finding.diagnostics?.map(({ kind }) => kind) ?? []).not.toContain('expected');

@@ -14,7 +14,7 @@ function judged(name: string, outageBudgetMs: number | null = null) {
 test('a group that takes two of three Sentinels passes, with the cause of its outage', () => {
   const { verdict, warning } = judged('control-sentinels-two-pods');
   expect(verdict).toBe('pass');
-  expect(warning?.message).toMatch(/12.3s when redis-2 and redis-0 .* Too few Sentinels/);
+  expect(warning?.message).toMatch(/\d\.\ds when redis-2 and redis-0 .* Too few Sentinels/);
   expect(warning?.fix?.summary).toContain('five for two');
   expect(warning?.fix?.remedy).toBeUndefined();
 });

@@ -4,10 +4,13 @@ import type { RunEvent } from '../../../../src/model/event.ts';
 import type { ContainerState } from '../../../../src/model/kube/pod.ts';
 import { evidenceOf, knownBadRun } from './stored-run.ts';
 
-/** The failures of a recording whose host is made to stall throughout. */
+/** The failures of a recording whose host is made to stall throughout, without the proof of a refused start. */
 function failuresInStall(name: string, edit = (event: RunEvent) => event) {
   const evidence = evidenceOf(knownBadRun(name));
-  const events = evidence.events.map((event) =>
+  const unproven = evidence.events.filter(
+    ({ kind }) => !['refused-start', 'gave-up'].includes(kind),
+  );
+  const events = unproven.map((event) =>
     event.kind === 'host'
       ? { ...event, cpuPressure: 1, loopLagMs: 900, runDelay: 0.9 }
       : edit(event),

@@ -22,6 +22,7 @@ import { withFaultList } from '../../../../src/stored/stored-fault-list.ts';
  * In `stale-replicas` (without its history) the same stop put the Sentinels into TILT, after which they found no replica recent enough.
  * `starved-masterauth` is the known-bad masterauth-missing beside eight busy loops; it never got to a load.
  * Neither did `ready-as-master`, whose readiness probe passes only on the master that the Sentinels chose.
+ * In `no-quorum`, the known-bad sentinel-quorum-of-all never gets a master again, so its replication fails too.
  */
 export type RunName =
   | 'sentinel'
@@ -32,6 +33,7 @@ export type RunName =
   | 'starved-kind'
   | 'starved-masterauth'
   | 'ready-as-master'
+  | 'no-quorum'
   | 'clients'
   | 'repeated'
   | 'stale-replicas'

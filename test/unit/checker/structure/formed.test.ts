@@ -7,7 +7,7 @@ import type { Violation } from '../../../../src/model/verdict/violation.ts';
 import { podState, type ViewChange, viewEvent } from '../script-cluster.ts';
 import { ipOf } from '../script-plan.ts';
 import { at, runIndexOf } from '../small-index.ts';
-import { storedRun } from '../stored/stored-run.ts';
+import { knownBadRun, storedRun } from '../stored/stored-run.ts';
 import { formedFinding } from '../verdict/weighed-checks.ts';
 
 /** Six pods, ready at 1 s, formed at 3 s; the fault begins at 20 s unless there is none. */
@@ -369,4 +369,19 @@ test.each([
   expect(
     evaluate({ plan: report.plan, topology: 'sentinel', events, operations: [] }).verdict,
   ).toBe(verdict);
+});
+
+test.each([
+  [true, undefined],
+  [false, true],
+])('a failed start whose pods are ready: %s, is down: %s', (isReady, isDown) => {
+  const { report, events: stored } = knownBadRun('masterauth-missing');
+  const events = stored.map((event) =>
+    event.kind === 'pod' && event.part === 'redis'
+      ? { ...event, pod: { ...event.pod, ready: event.pod.ready && isReady } }
+      : event,
+  );
+  const { findings } = evaluate({ plan: report.plan, topology: 'cluster', events, operations: [] });
+  const found = findings.find(({ id }) => id === 'topology-formed');
+  expect([found?.verdict, found?.isDown]).toEqual(['fail', isDown]);
 });

@@ -9,8 +9,10 @@ import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import { topologyOf } from '../../../../../src/topology/catalogue.ts';
 import { recordedFault, recordedHistory } from '../../fault/recorded-fault.ts';
 
-/** After its fault, a Sentinel exits at every start until the recovery's deadline. */
-const { report, events } = recordedFault('sentinel-appends-config');
+/** After its fault, a Sentinel exits at every start. */
+const { report, events: recorded } = recordedFault('sentinel-appends-config');
+/** The replay decides anew whether the start is refused. */
+const events = recorded.filter(({ kind }) => !['refused-start', 'gave-up'].includes(kind));
 
 /** Replays the wait for the recovery; returns the evidence up to where it gave up, or null. */
 function replayed(isRefused: boolean, plan: Plan = report.plan) {
