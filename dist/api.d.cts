@@ -685,6 +685,7 @@ export type ChangeResult = {
     readonly faultId?: string | undefined;
     readonly faultIds?: ReadonlyArray<string> | undefined;
     readonly isTemporary?: boolean | undefined;
+    readonly isDown?: boolean | undefined;
     readonly client?: string | undefined;
     readonly probe?: string | undefined;
     readonly subjects?: ReadonlyArray<{
@@ -862,6 +863,7 @@ export type CheckResult = {
   readonly faultId?: string | undefined;
   readonly faultIds?: ReadonlyArray<string> | undefined;
   readonly isTemporary?: boolean | undefined;
+  readonly isDown?: boolean | undefined;
   readonly client?: string | undefined;
   readonly probe?: string | undefined;
   readonly subjects?: ReadonlyArray<{
@@ -1235,6 +1237,8 @@ export type FixResult = {
     readonly migration: string;
     /** The report of that run. */
     readonly reportDir: string;
+    /** What would lose data in the move. */
+    readonly cautions: ReadonlyArray<string>;
     /** The objects to remove from the user's files, each as its kind and name. */
     readonly replaces: ReadonlyArray<string>;
     /** What the old set-up had, and the file lacks. */

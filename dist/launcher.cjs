@@ -14,8 +14,8 @@ notReference=String.raw`(?!\\{1,3}"\\{1,3}"|(?:\\{0,3}["'])?(?:\$(?!(?<!["']\$)'
 notSwitch=String.raw`(?!(?:true|false|null)\b)`,assigns=String.raw`(?:=|:(?<=\$\{\w{1,80}:)[-=]|:(?!(?<=\$\{\w{1,80}:)[-=?+]))`;function misspelt(name){return[...name,
 ""].flatMap((letter,at)=>{let[head,tail]=[name.slice(0,at),name.slice(at+1)];return[String.raw`${head}[\w-]?${tail}`,String.raw`${head}[\w-]${letter}${tail}`,`${head}${tail.
 slice(0,1)}${letter}${tail.slice(1)}`]}).join("|")}var patterns=[new RegExp(String.raw`(\b(?:requirepass|masterauth|primaryauth|sentinel-pass|tls-key-file-pass|tls-client-key-file-pass)\b(?:\\{0,3}["'])?(?:[ \t]*(?:${assigns}|,)[ \t]*|[ \t]+))${prose}${notReference}${value}`,
-"gi"),/(>>> '(?:req\w*|\w*(?:pas|auth)\w*)[ \t]+)(?!"?\*{3})(.+)(?=')/gi,new RegExp(String.raw`((?<![\w./-])(?:--)?(?:${["requirepass","masterauth","primaryauth"].
-map(misspelt).join("|")})[ \t]+)${prose}${notReference}${value}`,"gi"),new RegExp(String.raw`(\bauth-pass["']?[ \t,]+["']?[\w.-]+["']?[ \t,]+)${notReference}${value}`,
+"gi"),/(>>> '(?:req\w*|\w*(?:pas|auth)\w*)[ \t]+)(?!"?\*{3,}"?')(.+)(?=')/gi,new RegExp(String.raw`((?<![\w./-])(?:--)?(?:${["requirepass","masterauth","primary\
+auth"].map(misspelt).join("|")})[ \t]+)${prose}${notReference}${value}`,"gi"),new RegExp(String.raw`(\bauth-pass["']?[ \t,]+["']?[\w.-]+["']?[ \t,]+)${notReference}${value}`,
 "gi"),/(\+set master [^\n]{0,300}? auth-pass )(?!\*{3})(.+)/g,new RegExp(String.raw`((?:^|[\s"'])AUTH["']?[ \t,]+(?:(?:"[^"\n]+"|'[^'\n]+')[ \t,]+(?=["']))?)${prose}${notReference}${value}`,
 "g"),new RegExp(String.raw`(\b(?:redis|valkey)-(?:cli|benchmark)\b[^\n|;&]{0,500}?[ \t"'](?:-a|--pass|--auth)(?:[ \t=]+|["'],[ \t]*))${notReference}${value}`,"g"),
 /(\b[a-z][a-z0-9+.-]{0,30}:\/\/[^\s:/@"']*:)([^\s@/"'$]+)(?=@)/gi,/((?<=\b(?:user|SETUSER)\b[^\n]{0,500}?[ \t"'][<>][^\s"',]+["']?)[ \t]+["']?)(>(?![>&/$])[^\s"',]+)/g,
