@@ -19,9 +19,9 @@ test("the tutorial's sample fails with the output and the patch that the tutoria
   const { exitCode, stdout, stderr } = result;
   expect(exitCode, stderr + stdout).toBe(1);
   const { report, file } = readReport(shop.reportDir);
-  // The number of event lines varies with the run's timing.
+  // Progress and event lines vary with the run's timing, and a host's stall lengthens the heading.
   const { seen } = finding(report, 'ip-rewrite');
-  expect(lineCount(result) - seen.length, stderr + stdout).toBeLessThanOrEqual(59);
+  expect(lineCount({ ...result, stderr: '' }) - seen.length, stdout).toBeLessThanOrEqual(47);
   expect(redChecks(report)).toEqual(['ip-rewrite']);
   const [failure = ''] = tutorialBlocks(page, 'text');
   expect(failure).toContain('FAIL');
