@@ -6,7 +6,7 @@ import { lintText } from '../../../src/lint/text.ts';
 import type { WorldState } from '../../../src/topology/state.ts';
 import { changed, saying, silenced } from '../topology/cluster-world.ts';
 import { sentinelView, serverView, unreachable, worldOf } from '../topology/replication-world.ts';
-import { judged, mib, type Setup, statefulSet } from './cluster.ts';
+import { judged, judgedTogether, mib, namespaceOf, type Setup, statefulSet } from './cluster.ts';
 import {
   allSay,
   cluster,
@@ -307,4 +307,23 @@ test('text and SARIF name the namespace, and a row ends with its rehearsal', asy
     'StatefulSet redis in namespace shop: cannot-fail-over (error)',
   );
   expect(JSON.stringify(sarifOf(result, '/'))).toContain('no-file/shop/StatefulSet/redis');
+});
+
+test.each([
+  ['stays while the servers run an earlier release', '8.10.0', true],
+  ['ends when a server answers with that release', '8.12.0', false],
+])('the finding that a default stops the server %s', async (_, version, stays) => {
+  const views = new Map(
+    [...cluster.views].map(([uid, view]) => [
+      uid,
+      { ...view, server: { ...view.server, version } },
+    ]),
+  );
+  const namespace = namespaceOf({ ...cluster, views });
+  Object.assign(namespace.objects[0].spec.template.spec.containers[0], {
+    image: 'redis:8',
+    command: ['redis-server', '--cluster-enabled', 'yes'],
+  });
+  const { findings } = await judgedTogether([namespace]);
+  expect(findings.some(({ id }) => id === 'default-stops-server')).toBe(stays);
 });
