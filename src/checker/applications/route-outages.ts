@@ -98,7 +98,9 @@ export function judgeRouteOutages(run: RunIndex, account: FaultAccount): readonl
     const outlastsRedis = lengthMs(longestFailure(gaps)) > redis.longestMs + budgetSlackMs;
     const route = { ...one, outlastsRedis, isLoadLate };
     if (!hasBudget) return { ...route, budgetMs: null, overrun: null, doubts: [] };
-    const budgetMs = run.plan.assert.outageBudgetMs ?? common.budgetMs - startMs + timing.followMs;
+    // A budget of the user's covers the route's own intervals.
+    const ownMs = run.plan.assert.outageBudgetMs === null ? timing.followMs - startMs : 0;
+    const budgetMs = common.budgetMs + ownMs;
     const outages = (gaps ?? []).map((gap) => {
       const { fromUs, toUs, recovered, unobserved, error } = gap;
       const bound = { fromUs, toUs, marginMs: gapMarginMs(timing) };

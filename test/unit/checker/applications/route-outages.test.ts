@@ -110,6 +110,16 @@ test.each([
   expect(said.join(' ')).toBe(expected);
 });
 
+test.each([
+  [10_000, []],
+  [5000, ['routes-kept']],
+])("a return that kept the master down for %i ms adds that to the user's budget", (ms, failed) => {
+  const { events, ...options } = script([web], late, budget(12_000));
+  const keptDown = (one) => (one.stage === 'landed' ? { ...one, keptDownMs: ms } : one);
+  const result = judge({ ...options, events: (all) => events(all).map(keptDown) });
+  expect(failedChecks(result)).toEqual(failed);
+});
+
 test('a route that was lost before the fault does not excuse a late one', () => {
   const [before, after] = [client([timed(), timed(2)]), client(['master', 'replica'])];
   const routes = [{ ...tried([before]), isTimed: true }, tried([after], 'f1')];
