@@ -1,7 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { clusterSetup, login, password, sentinelSetup, textOf } from '../support/hand-written.ts';
+import {
+  clusterSetup,
+  config,
+  login,
+  password,
+  sentinelSetup,
+  textOf,
+} from '../support/hand-written.ts';
 import { openWorkspace, readReport, startTool } from '../support/run-tool.ts';
 import { openAuditedCluster } from './audited-cluster.ts';
 import { installFile, shellOn } from './install-hardened.ts';
@@ -13,9 +20,23 @@ const lab = findLab();
 const askSentinel =
   'env -u REDISCLI_AUTH redis-cli -h watch-0.watch -p 5000 sentinel get-master-addr-by-name shop';
 
+/** Only the servers' ConfigMap is missing, so the files show that the Sentinels have no password. */
+function withSentinelConfig(objects) {
+  const { spec } = objects.find(
+    (one) => one.kind === 'StatefulSet' && one.metadata.name === 'watch',
+  );
+  spec.template.spec.volumes[0].configMap.name = 'watch';
+  return [...objects, { ...config(), metadata: { name: 'watch' } }];
+}
+
 describe.skipIf(lab.missing !== null)('the replacement', { tags: 'nightly' }, () => {
   test.each([
-    ['sentinel', sentinelSetup(), 'watch-1', `-h "$(${askSentinel} | head -n 1)"`],
+    [
+      'sentinel',
+      withSentinelConfig(sentinelSetup()),
+      'watch-1',
+      `-h "$(${askSentinel} | head -n 1)"`,
+    ],
     ['cluster', clusterSetup(), 'store-1', '-c -h entry -p 7000'],
   ])(
     'of a %s set-up without its configuration',

@@ -103,7 +103,8 @@ describe.concurrent('a master and its replicas without Sentinels', () => {
       .replaceAll('--appendonly yes', '--save 3600 1')
       .replace(/--replicaof \S+/, '--replicaof redis-master');
     writeFileSync(file, text);
-    const ended = await runForVerdict(workspace, [...given, '--manifests', file]);
+    const whole = { ...workspace, withDefaultClient: true };
+    const ended = await runForVerdict(whole, [...given, '--manifests', file]);
     const { report } = readReport(workspace.reportDir);
     expect(finding(report, 'counter-continuity').verdict, ended.stderr + ended.stdout).toBe('fail');
     expect(report.faults.map(({ verdict }) => verdict)).toEqual(['pass', 'fail']);
