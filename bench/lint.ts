@@ -23,7 +23,7 @@ const names =
 /** Files with `count` objects or just over: copies of the shipped set-ups, all in one namespace. */
 export function manifestsWith(count: number): readonly string[] {
   const files: string[] = [];
-  for (let objects = 0; objects < count; ) {
+  for (let objects = 0; objects < count;) {
     const text = setups[files.length % setups.length] ?? '';
     files.push(text.replaceAll(names, `redis${files.length}`));
     objects += text.match(/^kind:/gm)?.length ?? 0;

@@ -31,8 +31,8 @@ function cloneAt(revision: string): string {
   const [commit = revision] = git(root, 'rev-parse', revision);
   git(root, 'clone', '--quiet', '--shared', '--no-checkout', '.', clone);
   git(clone, 'checkout', '--quiet', '--detach', commit);
-  const install = ['-e', "require('./scripts/node24.cjs').ensureNodeModules()"];
-  execFileSync(process.execPath, install, { cwd: clone });
+  // `npm start` installs the packages first, at every revision.
+  execFileSync('npm', ['start', '--', '--help'], { cwd: clone });
   return clone;
 }
 

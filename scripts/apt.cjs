@@ -1,5 +1,5 @@
 'use strict';
-// Plain old JavaScript: it runs on Node 20, before there is a Node 24.
+// Runs apt-get for prepare.cjs.
 const { spawnSync } = require('node:child_process');
 
 /** So long another apt may take: a machine's first boot installs updates of its own. */

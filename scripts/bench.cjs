@@ -1,7 +1,7 @@
 'use strict';
 // `npm run bench -- NAME [ARGUMENTS]` runs one benchmark. bench/README.md describes them.
 const { join } = require('node:path');
-const { ensureNodeModules, root, runOnNode24 } = require('./node24.cjs');
+const { ensureNodeModules, root, runScript } = require('./prepare.cjs');
 
 /** Each benchmark's file in bench/. */
 const benchmarks = {
@@ -49,7 +49,7 @@ if (require.main === module) {
     process.exit(64);
   }
   ensureNodeModules();
-  runOnNode24([join(root, 'bench', benchmarks[name]), ...args]);
+  runScript([join(root, 'bench', benchmarks[name]), ...args]);
 }
 
 module.exports = { benchmarks };

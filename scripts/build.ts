@@ -28,12 +28,16 @@ const entries = [
   { stub: 'judge.cjs', run: 'runJudge', source: 'src/run/fault/judge/thread-main.ts' },
 ] as const;
 
+/** GitHub runs an Action on no later Node, and the Action shares its bundle with the command. */
+const actionNode = 24;
+
 const apiSource = 'src/api.ts';
 
 const common: BuildOptions = {
   absWorkingDir: root,
   bundle: true,
   platform: 'node',
+  target: `node${actionNode}`,
   conditions: ['bundle'], // of the imports in package.json
   format: 'cjs',
   // For an error that nobody catches, Node prints the line of source and the names in the stack.
@@ -63,7 +67,6 @@ async function buildIoredis(outDir: string): Promise<void> {
   await bundle({
     stdin: { contents: "module.exports = require('ioredis');", resolveDir: root },
     outfile: join(outDir, 'ioredis.cjs'),
-    target: 'node20',
     minifyIdentifiers: true, // the bundle goes into a ConfigMap
     keepNames: true, // the app reports an error by the name of its class
     external: ['supports-color'], // optional for `debug`, and only here by chance
@@ -80,7 +83,6 @@ export async function buildPod(outDir: string): Promise<number> {
   await bundle({
     entryPoints: ['src/pod.ts'],
     outfile,
-    target: 'node20', // any stock Node image runs it
   });
   const { size } = await stat(outfile);
   if (size > podBundleLimitBytes) {
@@ -89,7 +91,7 @@ export async function buildPod(outDir: string): Promise<number> {
   return size;
 }
 
-/** Writes index.cjs, where each entry waits to be loaded, its stubs, thread.cjs and launcher.cjs. */
+/** Writes index.cjs, where each entry waits to be loaded, its stubs and thread.cjs. */
 export async function buildEntries(outDir: string): Promise<void> {
   const lines = entries.map(
     ({ run, source }) => `export const ${run} = () => import('./${source}');`,
@@ -98,7 +100,6 @@ export async function buildEntries(outDir: string): Promise<void> {
   await bundle({
     stdin: { contents: lines.join('\n'), resolveDir: root, sourcefile: 'entries.ts', loader: 'ts' },
     outfile: join(outDir, 'index.cjs'),
-    target: 'node22.19',
     banner: { js: "const bundleUrl=require('node:url').pathToFileURL(__filename).href;" },
     define: {
       'import.meta.url': 'bundleUrl',
@@ -120,12 +121,6 @@ export async function buildEntries(outDir: string): Promise<void> {
   await bundle({
     entryPoints: ['src/stored/thread-main.ts'],
     outfile: join(outDir, 'thread.cjs'),
-    target: 'node22.19',
-  });
-  await bundle({
-    entryPoints: ['src/cli/launcher/launcher.ts'],
-    outfile: join(outDir, 'launcher.cjs'),
-    target: 'node20',
   });
   for (const { stub, run } of entries) {
     await writeFile(join(outDir, stub), stubText(run));
@@ -147,23 +142,16 @@ export async function buildApi(outDir: string): Promise<void> {
 
 /** Plain old JavaScript: a Node of any age has to be able to read the remedy. */
 export function stubText(run: string): string {
-  const launch = `} else if (+version[0] >= 20) {
-  require('./launcher.cjs').launch(__filename, refuse);
-`;
   return `#!/usr/bin/env node
 'use strict';
-function refuse() {
+if (parseInt(process.versions.node, 10) >= ${actionNode}) {
+  require('./index.cjs').${run}();
+} else {
   console.error(
-    'redis-k8s-chaos needs Node 22.19 or newer; this is Node ' + process.versions.node + '. ' +
-      'Get it from https://nodejs.org, or in a workflow with actions/setup-node and node-version: 24.'
+    'redis-k8s-chaos needs Node 26 or newer; this is Node ' + process.versions.node + '. ' +
+      'Get it from https://nodejs.org, or in a workflow with actions/setup-node and node-version: 26.'
   );
   process.exitCode = 3;
-}
-var version = process.versions.node.split('.');
-if (+version[0] > 22 || (+version[0] === 22 && +version[1] >= 19)) {
-  require('./index.cjs').${run}();
-${run === 'runCli' ? launch : ''}} else {
-  refuse();
 }
 `;
 }

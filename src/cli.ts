@@ -2,7 +2,6 @@
 
 import { parseArguments } from './cli/arguments.ts';
 import { errorJson } from './cli/error-json.ts';
-import { whenLauncherDies } from './cli/launcher/launcher.ts';
 import { InterruptedError, UsageError } from './model/errors.ts';
 import { allowingPrograms } from './model/release-file.ts';
 import { printableJson } from './model/text/printable.ts';
@@ -132,7 +131,6 @@ function runProcess(): void {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(signal, () => abort.abort(new InterruptedError(`stopped by ${signal}`)));
   }
-  whenLauncherDies(() => abort.abort(new InterruptedError('stopped: the command was killed')));
   healWhenUnexpected((error) => abort.abort(error));
   const lostOutput = outliveOutput();
   // A socket that a library left open must not keep the job waiting; everything of ours is closed

@@ -20,6 +20,8 @@ jobs:
       matrix:
         topology: [cluster, sentinel]
     steps:
+      - name: Choose the runner's JDK 25, for Lettuce and Jedis
+        run: echo "JAVA_HOME=$JAVA_HOME_25_X64" >> "$GITHUB_ENV"
       - id: chaos
         uses: org/redis-k8s-chaos@0123456789abcdef0123456789abcdef01234567 # v1
         with:

@@ -49,6 +49,9 @@ jobs:
           repository: org/redis-k8s-chaos
           ref: 0123456789abcdef0123456789abcdef01234567
           persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 26
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           pattern: redis-chaos-part-*

@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
       - name: Install what the embedded provider needs
         run: |
           sudo apt-get update -qq
@@ -30,9 +30,9 @@ jobs:
       - name: Pull the two versions for the upgrade test, and Valkey
         run: docker pull redis:7.0 && docker pull redis:8.0 && docker pull valkey/valkey:8.1
       - name: Build the Go and Java clients before the runs, which the compilers would starve
-        run: sudo env "PATH=$PATH" node scripts/on-node24.cjs test/support/built-clients.ts
+        run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME_25_X64" node scripts/run.cjs test/support/built-clients.ts
       - name: The tests, as root for the namespaces of the embedded provider
-        run: sudo env "PATH=$PATH" npm run test:nightly -- nightly-runs --no-skip
+        run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME_25_X64" npm run test:nightly -- nightly-runs --no-skip
   test-kind:
     runs-on: ubuntu-latest
     timeout-minutes: 120
@@ -45,7 +45,7 @@ jobs:
           fetch-depth: 0 # a test installs the manifests of an earlier release
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
       - name: Pull the node image of the runner's kind
         run: |
           kind create cluster --name pull

@@ -61,7 +61,6 @@ export const slowUnit: string[] = [
   'cli/bad-input',
   'cli/check-command',
   'cli/default-gates',
-  'cli/launcher',
   'cli/own-checkout',
   'cli/plan-command',
   'cli/released-folders',

@@ -1,14 +1,14 @@
 'use strict';
-// Every tier of the tests: installs what is missing, then starts run.ts on Node 24.
+// Every tier of the tests: installs what is missing, then starts run.ts.
 const { join } = require('node:path');
 const {
   ensureNodeModules,
   ensurePackages,
   missingPackages,
   root,
-  runOnNode24,
-} = require('../node24.cjs');
+  runScript,
+} = require('../prepare.cjs');
 
-if (process.getuid && process.getuid() === 0 && missingPackages().length > 0) ensurePackages();
 ensureNodeModules();
-runOnNode24([join(root, 'scripts', 'test', 'run.ts'), ...process.argv.slice(2)]);
+if (process.getuid?.() === 0 && missingPackages().length > 0) ensurePackages();
+runScript([join(root, 'scripts', 'test', 'run.ts'), ...process.argv.slice(2)]);

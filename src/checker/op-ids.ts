@@ -125,7 +125,7 @@ function indexOf(codes: NumberColumn) {
   }
   const search = (code: number): number => {
     let low = 0;
-    for (let high = size; low < high; ) {
+    for (let high = size; low < high;) {
       const middle = (low + high) >>> 1;
       if ((codes[indexAt(middle)] ?? 0) < code) low = middle + 1;
       else high = middle;

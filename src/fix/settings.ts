@@ -3,7 +3,6 @@
 import { compareSettings } from '../expectations/kept-settings.ts';
 import { type ServerSettings, secretValues } from '../model/event/settings.ts';
 import { configBytes } from '../model/server-facts.ts';
-import { escaped } from '../model/text/secret-patterns.ts';
 import type { MadeChange } from '../patch/ports.ts';
 import { type SettingGoal, variableMark } from '../remedy/goal.ts';
 import { plural } from '../report/text/plural.ts';
@@ -86,7 +85,7 @@ function agrees(name: string, wanted: string, reported: string): boolean {
       .map((word) => configBytes(word) ?? word)
       .join(' ');
   // A value that still has its `$` was not expanded.
-  const pattern = normal(wanted).split(variableMark).map(escaped).join('[^$]+');
+  const pattern = normal(wanted).split(variableMark).map(RegExp.escape).join('[^$]+');
   return new RegExp(cumulative.includes(name) ? `(^| )${pattern}( |$)` : `^${pattern}$`).test(
     normal(reported),
   );

@@ -9,7 +9,7 @@ import { isCustomResource } from './scope.ts';
 /** The image of our own pods. */
 export const ownImage = 'node:24-slim';
 /** The base of the Java clients' images. No manifest names it, so a mapping from it is always valid. */
-export const jreImage = 'eclipse-temurin:21-jre';
+export const jreImage = 'eclipse-temurin:25-jre';
 
 /** `--image FROM=TO`. */
 export interface ImagePair {

@@ -2,7 +2,6 @@
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { escaped } from '../model/text/secret-patterns.ts';
 
 const folderName = 'rkc-draft-';
 
@@ -13,7 +12,7 @@ export function draftFolderPrefix(): string {
 
 export function withOwnPaths(text: string): string {
   if (!text.includes(folderName)) return text;
-  const [prefix, here] = [draftFolderPrefix(), process.cwd()].map(escaped);
+  const [prefix, here] = [draftFolderPrefix(), process.cwd()].map(RegExp.escape);
   const folder = String.raw`(?:(?:\.\./)+(?:[^/\s]+/)*?${folderName}|${prefix})\w{6}`;
   return text
     .replaceAll(new RegExp(`${folder}${here}/`, 'g'), '')

@@ -17,9 +17,8 @@ import {
 /**
  * The certificate that a server shows its clients, and the authority by which they trust it, in
  * PEM.
- * We write it ourselves because its form is fixed. @peculiar/x509 2.2 would add 290 kB to the
- * bundle, 10 % of dist/, for its own cryptography and decorators, while asn1js is in the bundle
- * anyway.
+ * We write it with asn1js because its form is fixed. @peculiar/x509 2.2 would add 290 kB to the
+ * bundle for its own cryptography and decorators.
  */
 export interface ServingCertificate {
   readonly ca: string;

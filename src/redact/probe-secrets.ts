@@ -9,7 +9,6 @@ import {
 } from '../model/text/hidden-values.ts';
 import { cautiousPasswordWord } from '../model/text/password-names.ts';
 import { base64Forms } from '../model/text/secret-encodings.ts';
-import { escaped } from '../model/text/secret-patterns.ts';
 import {
   commandSecrets,
   hideCommandSecrets,
@@ -103,7 +102,11 @@ export function redactProbeQueries(probes: readonly ProbePlan[] = []): Redact {
     .flatMap(parametersOf)
     .filter(({ value }) => value !== '' && !isVariable(value))
     .flatMap(({ name, value }) => {
-      const place = between(`(?<=[?&]${name && `${escaped(name)}=`})`, String.raw`(?!\w)`, 'i');
+      const place = between(
+        `(?<=[?&]${name && `${RegExp.escape(name)}=`})`,
+        String.raw`(?!\w)`,
+        'i',
+      );
       const forms = decodingsOf(value).flatMap((one) => [one, ...base64Forms(one)]);
       return forms.map((form) => ({ value: form, place }));
     });

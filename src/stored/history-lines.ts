@@ -154,7 +154,7 @@ class Scanner {
     const { bytes, at: from } = this;
     let at = from;
     let number = 0;
-    for (let digit = (bytes[at] ?? 0) - zero; digit >= 0 && digit <= 9; ) {
+    for (let digit = (bytes[at] ?? 0) - zero; digit >= 0 && digit <= 9;) {
       number = number * 10 + digit;
       digit = (bytes[++at] ?? 0) - zero;
     }

@@ -89,6 +89,6 @@ describe('the stubs', () => {
     const text = stubText('runCli');
     expect(text).not.toMatch(/=>|const |let |`|\?\.|\bimport\b|async/);
     expect(text).toContain('process.exitCode = 3');
-    expect(text).toContain('needs Node 22.19');
+    expect(text).toContain('needs Node 26');
   });
 });

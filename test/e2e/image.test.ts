@@ -3,6 +3,7 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { ownImage } from '../../src/kube/images.ts';
 import { findLab } from './lab.ts';
 
 /**
@@ -24,7 +25,10 @@ describe.skipIf(missing !== null)('the image', { tags: 'nightly' }, () => {
     const packed = run('npm', 'pack', '--ignore-scripts', '--pack-destination', dir);
     expect(packed.status, packed.stderr).toBe(0);
     copyFileSync(join(root, 'Dockerfile'), join(dir, 'Dockerfile'));
-    const built = run('docker', 'build', '--tag', tag, dir);
+    // A machine without a registry has only the image of the tool's pods.
+    const isLocal = run('docker', 'image', 'inspect', ownImage).status === 0;
+    const base = isLocal ? ['--build-arg', `BASE=${ownImage}`] : [];
+    const built = run('docker', 'build', ...base, '--tag', tag, dir);
     expect(built.status, built.stderr).toBe(0);
   });
   afterAll(() => {

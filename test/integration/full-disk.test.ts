@@ -67,7 +67,7 @@ test.skipIf(!isRoot)('the disk is full while a pod is held down', { tags: 'night
 });
 
 function fill(folder: string): void {
-  for (let size = 1 << 20, number = 0; size >= 1; ) {
+  for (let size = 1 << 20, number = 0; size >= 1;) {
     const path = join(folder, `filler-${number++}`);
     try {
       writeFileSync(path, Buffer.alloc(size, 1));

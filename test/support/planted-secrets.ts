@@ -1,6 +1,6 @@
 /** Secrets of several kinds in files of many shapes, and a server that has those files. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { KubeObject } from '../../src/model/kube/kube-object.ts';
 
 const letters = (length: number) => fc.stringMatching(new RegExp(`^[a-z]{${length}}$`));

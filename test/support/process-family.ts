@@ -12,7 +12,7 @@ export interface ProcessEntry {
 export function familyOf(pid: number): ProcessEntry[] {
   const all = processes();
   const family = new Set([pid]);
-  for (let size = 0; size !== family.size; ) {
+  for (let size = 0; size !== family.size;) {
     size = family.size;
     for (const one of all) if (family.has(one.parent)) family.add(one.pid);
   }

@@ -2,7 +2,6 @@
 import { isCustomResource } from '../../kube/scope.ts';
 import { isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { escaped } from '../../model/text/secret-patterns.ts';
 
 /** Kubernetes acts on the labels of its own domains, apart from the descriptive ones. */
 const reserved = /^(?!app\.kubernetes\.io\/)([^/]+\.)?(kubernetes|k8s)\.io\//;
@@ -28,7 +27,7 @@ export function withoutIdleLabels(
 
 /** The key as a field or a value of its own, or in a selector that a script or a flag spells out. */
 function selectorOf(key: string): RegExp {
-  const name = escaped(key);
+  const name = RegExp.escape(key);
   return new RegExp(
     `\\0${name}\\0|(?<![\\w./-])${name}(!?=|%3D| (not)?in \\()|(-l|--selector)[ =]["'!]*${name}`,
   );

@@ -91,7 +91,7 @@ function forEachStaleRead(
   let highest: OpIndex | null = null;
   for (const operation of members) {
     if (outcome[operation] !== outcomeCodes.ok || Number.isNaN(value[operation])) continue;
-    for (let next = pending.endedBefore(startUs[operation] ?? 0); next !== null; ) {
+    for (let next = pending.endedBefore(startUs[operation] ?? 0); next !== null;) {
       if (highest === null || (value[next] ?? 0) > (value[highest] ?? 0)) highest = next;
       next = pending.endedBefore(startUs[operation] ?? 0);
     }
@@ -132,7 +132,7 @@ function endHeap({ endUs }: History) {
       const last = heap.pop() ?? 0;
       if (heap.length === 0) return top;
       heap[0] = last;
-      for (let place = 0; ; ) {
+      for (let place = 0; ;) {
         const left = 2 * place + 1;
         let least = place;
         if (left < heap.length && endOf(left) < endOf(least)) least = left;

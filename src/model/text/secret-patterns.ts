@@ -105,8 +105,3 @@ function quoted(found: string): string {
 function unquoted(found: string): string {
   return inQuotes.exec(found)?.[3] ?? found;
 }
-
-/** A pattern that matches this text alone. */
-export function escaped(text: string): string {
-  return text.replaceAll(/[.*+?^${}()|[\]\\/]/g, '\\$&');
-}

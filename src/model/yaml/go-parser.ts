@@ -170,7 +170,7 @@ class Parser {
       if (scanner.isAtDocumentEnd) throw scanner.invalid(`this ${open} is not closed`, offset);
       return scanner.char;
     };
-    for (scanner.advance(); next() !== close; ) {
+    for (scanner.advance(); next() !== close;) {
       if (scanner.char === ',') throw scanner.invalid('a value is missing before this comma');
       const isExplicit = scanner.char === '?';
       if (isExplicit) scanner.advance();

@@ -26,7 +26,7 @@ export function appendAfterLastLine(path: string, lines: readonly unknown[]): vo
   try {
     const { size } = fstatSync(descriptor);
     try {
-      for (let written = 0; written < text.length; ) {
+      for (let written = 0; written < text.length;) {
         written += writeSync(descriptor, text, written, text.length - written, size + written);
       }
     } catch (error) {
@@ -41,7 +41,7 @@ export function appendAfterLastLine(path: string, lines: readonly unknown[]): vo
 /** The number of bytes up to and including the last line end; 0 when there is none. */
 function afterLastNewline(descriptor: number, size: number): number {
   const chunk = Buffer.allocUnsafe(chunkBytes);
-  for (let end = size; end > 0; ) {
+  for (let end = size; end > 0;) {
     const from = Math.max(0, end - chunkBytes);
     const read = readSync(descriptor, chunk, 0, end - from, from);
     const at = chunk.subarray(0, read).lastIndexOf(newline);

@@ -21,7 +21,7 @@ import {
   requireConfigMapFit,
 } from './script-files.ts';
 
-const imagePython = '3.13';
+const imagePython = '3.15';
 
 /** The redis-py app on the stock image. Python imports the wheels unopened from PYTHONPATH. */
 export async function packagePythonClient(

@@ -78,7 +78,7 @@ const appFlags = [...lightJvm, '-Xms32m', '-Xmx192m', '-Xss512k', '-XX:+ExitOnOu
 const jreModules =
   'java.management,java.naming,java.sql,jdk.crypto.ec,jdk.httpserver,jdk.net,jdk.unsupported';
 
-/** @throws UsageError without a JDK of 17 or later, or without Maven */
+/** @throws UsageError without a JDK of 25 or later, or without Maven */
 export async function javaToolchain(build: Build, context: PackageContext): Promise<Toolchain> {
   const { name, version, arch } = build;
   const { home, id } = await findJdk(name, context);
@@ -131,7 +131,7 @@ export async function javaToolchain(build: Build, context: PackageContext): Prom
 
 /** JAVA_HOME's JDK, as Maven would choose, or else that of `javac` on PATH. */
 async function findJdk(name: ClientName, { env, signal }: PackageContext) {
-  const lacking = (why: string) => missing(name, 'a JDK, 17 or later', why, 'setup-java');
+  const lacking = (why: string) => missing(name, 'a JDK, 25 or later', why, 'setup-java');
   const javac = env.JAVA_HOME ? join(env.JAVA_HOME, 'bin/javac') : await findOnPath('javac', env);
   if (javac === null) throw lacking('javac is not on PATH');
   if (!existsSync(javac)) throw lacking(`JAVA_HOME has no ${javac}`);
@@ -145,7 +145,7 @@ async function findJdk(name: ClientName, { env, signal }: PackageContext) {
   const id = (await readTextOrNull(join(home, 'release'))) ?? '';
   const version = /^JAVA_VERSION="(.+)"/m.exec(id)?.[1];
   if (version === undefined) throw lacking(`${javac} belongs to none`);
-  if (Number.parseInt(version, 10) < 17) throw lacking(`${home} is ${version}`);
+  if (Number.parseInt(version, 10) < 25) throw lacking(`${home} is ${version}`);
   return { home, id };
 }
 

@@ -89,7 +89,7 @@ export function startChurn(context: TopologyContext, shards: readonly ShardData[
   };
   const churnShard = async (data: ShardData, until: AbortSignal) => {
     let due = 0;
-    for (let lastUs = clock.nowUs(); !until.aborted; ) {
+    for (let lastUs = clock.nowUs(); !until.aborted;) {
       const nowUs = clock.nowUs();
       // What an outage left undone is not made up for in a burst.
       due = Math.min(due + (blocksPerSecond * (nowUs - lastUs)) / 1e6, 1 + blocksPerSecond);

@@ -40,7 +40,7 @@ export function pendingPods(pods: readonly PlannedPod[], cluster: PlannedCluster
   const placed = new Map(nodes.map(({ metadata }): [string, PlannedPod[]] => [metadata.name, []]));
   const podsOn = ({ metadata }: SchedulableNode) => placed.get(metadata.name) ?? [];
   // A pod may wait for one that comes later, so the pending ones are tried until none is placed.
-  for (let waiting = pods; ; ) {
+  for (let waiting = pods; ;) {
     const pending = waiting.flatMap((pod) => {
       const reasons: string[] = [];
       for (const node of nodes.toSorted((a, b) => podsOn(a).length - podsOn(b).length)) {

@@ -47,11 +47,7 @@ function readTexts(index: SourceIndex, workload: KubeObject): PodTexts {
   return { script, configuration: [script, ...parts.map(({ rest }) => rest)].join('\n') };
 }
 
-function escaped(name: string): string {
-  return name.replaceAll(/[^\w-]/g, '\\$&');
-}
-
 /** Whether a text has this name as a whole word; a pod's index may follow. */
 export function hasWord(text: string, name: string): boolean {
-  return new RegExp(`(?<![\\w.-])${escaped(name)}(-\\d+)?(?![\\w-])`).test(text);
+  return new RegExp(`(?<![\\w.-])${RegExp.escape(name)}(-\\d+)?(?![\\w-])`).test(text);
 }

@@ -93,7 +93,7 @@ async function readQueued(
   untilUs: number,
 ): Promise<readonly Job[]> {
   const queued: Job[] = [];
-  for (let from = '-'; ; ) {
+  for (let from = '-'; ;) {
     const argv = ['XRANGE', layout.stream(key), from, '+', 'COUNT', String(sliceLength + 1)];
     const { owner, answer } = await services.askOwner(key, argv, untilUs);
     if (!owner || !answer?.ok) {

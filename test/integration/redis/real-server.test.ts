@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { waitFor } from '../../../src/platform/wait.ts';
 import { parseClusterInfo } from '../../../src/redis/cluster-info.ts';
@@ -171,7 +171,7 @@ describe('a real cluster', () => {
     const connection = await cluster.servers[0]?.connect();
     if (!connection) throw new Error('no server');
     const key = fc.string({ unit: fc.constantFrom('a', '{', '}', 'ü', '7'), maxLength: 12 });
-    const keys = fc.sample(key, 2000);
+    const keys = await fc.sample(key, { numRuns: 2000 });
     const slots = await connection.pipeline(keys.map((text) => ['CLUSTER', 'KEYSLOT', text]));
     connection.close();
     expect(keys.map(keySlot)).toEqual(slots);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
   acceptedPasswords,
@@ -52,7 +52,7 @@ test('a real ACL decides each answer', () => {
   expect(answersFor(acl, 'none').votes).toBe(false);
 });
 
-test("an unknown word makes that user's rights a doubt, and changes nothing else", () => {
+test("an unknown word makes that user's rights a doubt, and changes nothing else", async () => {
   const names = fc.constantFrom(...Object.keys(users));
   const property = fc.property(names, names, word, fc.nat(), (edited, asked, added, at) => {
     const lines = acl.map((line) => {
@@ -67,7 +67,7 @@ test("an unknown word makes that user's rights a doubt, and changes nothing else
       edited === asked ? doubt : before,
     );
   });
-  fc.assert(property, seeded);
+  await fc.assert(property, seeded);
 });
 
 test('an unknown field or section of INFO is ignored', async () => {
@@ -79,5 +79,5 @@ test('an unknown field or section of INFO is ignored', async () => {
     const edited = lines.toSpliced(1 + (at % lines.length), 0, `${name}:${value},a=b:c`);
     expect(read([...edited, `# ${name}`, 'role:other'].join('\r\n'))).toEqual(read(text));
   });
-  fc.assert(property, seeded);
+  await fc.assert(property, seeded);
 });

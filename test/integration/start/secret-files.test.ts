@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { takeRunSlot } from '../../support/machine/run-slot.ts';
@@ -17,7 +17,7 @@ exec redis-server /secret/rename.conf`;
 test('no output of a failed run has a value from a file of a Secret', async () => {
   using _slot = await takeRunSlot('few');
   using workspace = openWorkspace();
-  const [planted = []] = fc.sample(plantedSecrets, { seed: 2, numRuns: 1 });
+  const [planted = []] = await fc.sample(plantedSecrets, { seed: 2, numRuns: 1 });
   // A file of one line would be hidden as a whole.
   const files = planted.map((one) => ({ ...one, text: `${one.text}# end\n` }));
   const manifests = serverWith(files, ['sh', '-c', script]).map((one) =>

@@ -185,7 +185,7 @@ async function withNode<T>(
 
 /** The agent among the node's processes: the Node below the namespaces' shell. */
 function agentOf(pid: number): number {
-  for (let parent = pid; ; ) {
+  for (let parent = pid; ;) {
     const children = readFileSync(`/proc/${parent}/task/${parent}/children`, 'utf8');
     const child = Number(children.trim().split(' ')[0]);
     if (!child) throw new Error(`no agent below process ${pid}`);

@@ -24,7 +24,7 @@ const undecided = { ...run(), isDecided: false };
 function play(change, base) {
   const made = { change: [], base: [] };
   const order = [];
-  for (let side = 'change'; ; ) {
+  for (let side = 'change'; ;) {
     const script = { change, base }[side];
     const next = typeof script === 'function' ? script() : script[made[side].length];
     made[side].push(next ?? script.at(-1));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** A text damaged at a few places: cut, doubled, swapped, or with something strange put in. */
 export function damaged(samples: readonly string[]): fc.Arbitrary<string> {

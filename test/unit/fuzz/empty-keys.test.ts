@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { fix, lint } from '../../../src/api.ts';
@@ -57,7 +57,7 @@ test('plan, lint and fix read an empty key as one that is left out', async () =>
   for (const lines of Object.values(expected)) expect(lines[0]).toEqual(expect.any(String));
   expect(await results(() => true)).toEqual(expected);
   await fc.assert(
-    fc.asyncProperty(fc.infiniteStream(fc.boolean()), async (choices) => {
+    fc.property(fc.iterator(fc.boolean(), { minLength: Infinity }), async (choices) => {
       expect(await results(() => choices.next().value)).toEqual(expected);
     }),
     { seed: 1, numRuns: 3 },

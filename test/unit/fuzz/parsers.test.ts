@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { shippedText } from '../../../src/kube/shipped.ts';
@@ -65,24 +65,24 @@ describe.each(cases)('%s', (_, samples, parse) => {
   test('a good one parses', () => {
     for (const sample of samples) expect(parse(sample)).toBeTruthy();
   });
-  test('a damaged one parses or says what is wrong', () => {
+  test('a damaged one parses or says what is wrong', async () => {
     const check = (text: string) => parsesOrSays(() => parse(text), [InfrastructureError]);
-    fc.assert(fc.property(damaged(samples), check), runs);
-    fc.assert(fc.property(fc.string({ unit: 'binary' }), check), runs);
+    await fc.assert(fc.property(damaged(samples), check), runs);
+    await fc.assert(fc.property(fc.string({ unit: 'binary' }), check), runs);
   });
 });
 
-test('CLUSTER SLOTS of any reply parses or says what is wrong', () => {
+test('CLUSTER SLOTS of any reply parses or says what is wrong', async () => {
   const reply = fc.anything({ maxDepth: 4, withNullPrototype: false });
   const near = fc.array(
     fc.array(fc.oneof(fc.nat(20_000), reply, fc.array(reply)), { maxLength: 5 }),
   );
   const check = (value: unknown) =>
     parsesOrSays(() => parseClusterSlots(value), [InfrastructureError]);
-  fc.assert(fc.property(fc.oneof(reply, near), check), runs);
+  await fc.assert(fc.property(fc.oneof(reply, near), check), runs);
 });
 
-test('what CLUSTER NODES is written from is what is read', () => {
+test('what CLUSTER NODES is written from is what is read', async () => {
   const hex = fc.string({
     unit: fc.constantFrom(...'0123456789abcdef'),
     minLength: 40,
@@ -102,7 +102,7 @@ test('what CLUSTER NODES is written from is what is read', () => {
     linkState: fc.constantFrom('connected' as const, 'disconnected' as const),
     slots: fc.array(fc.constantFrom('0-5460', '7', '16383', `[93-<-${id('b')}]`), { maxLength: 3 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(node), (all) => {
       const text = all.map(
         (n) =>
@@ -115,11 +115,11 @@ test('what CLUSTER NODES is written from is what is read', () => {
 });
 
 describe('what users write', () => {
-  test('a damaged plan parses or says where it is wrong', () => {
+  test('a damaged plan parses or says where it is wrong', async () => {
     expect(parsePlan(plan, 'plan.yaml')).toBeTruthy();
     const check = (text: string) => parsesOrSays(() => parsePlan(text, 'plan.yaml'), [UsageError]);
-    fc.assert(fc.property(damaged([plan]), check), runs);
-    fc.assert(fc.property(fc.string(), check), runs);
+    await fc.assert(fc.property(damaged([plan]), check), runs);
+    await fc.assert(fc.property(fc.string(), check), runs);
   });
 
   test('damaged manifests parse or say where they are wrong', async () => {
@@ -127,7 +127,7 @@ describe('what users write', () => {
     expect(parseManifests(shipped, 'cluster.yaml').length).toBeGreaterThan(3);
     const check = (text: string) =>
       parsesOrSays(() => parseManifests(text, 'cluster.yaml'), [UsageError]);
-    fc.assert(fc.property(damaged([shipped]), check), { numRuns: 60, seed: 20 });
-    fc.assert(fc.property(fc.string(), check), runs);
+    await fc.assert(fc.property(damaged([shipped]), check), { numRuns: 60, seed: 20 });
+    await fc.assert(fc.property(fc.string(), check), runs);
   });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
@@ -63,13 +63,13 @@ const whole = fc.tuple(source, fc.constantFrom(undefined, 'P_')).map(([from, pre
   prefix,
 }));
 
-test("variables and arguments equal those of the embedded provider's kubelet", () => {
+test("variables and arguments equal those of the embedded provider's kubelet", async () => {
   const spec = fc.record({
     env: fc.array(entry, { maxLength: 5 }),
     envFrom: fc.array(whole, { maxLength: 3 }),
     args: fc.array(text, { maxLength: 2 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(spec, fc.tuple(data, data, data, data), (given, [a, b, c, d]) => {
       const encoded = (values: object) =>
         Object.fromEntries(Object.entries(values).map(([key, value]) => [key, btoa(value)]));

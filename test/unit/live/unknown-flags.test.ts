@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { unjudgedFlags } from '../../../src/checker/structure/unknown-flags.ts';
 import { topologyOf } from '../../../src/topology/catalogue.ts';
@@ -43,7 +43,7 @@ test.each([
   const violations = (one) =>
     topology.violations(one, topology.expect(healthy)).map(({ code }) => code);
   expect(await answerOf(world)).toBe(before);
-  const property = fc.asyncProperty(flag, async (added) => {
+  const property = fc.property(flag, async (added) => {
     expect(await answerOf(withFlag(world, added))).toBe(after);
     expect(violations(withFlag(world, added))).toEqual(violations(world));
   });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isRolling } from '../../../src/kube/owned-workloads.ts';
 import { failsOn } from '../../../src/lint/gate.ts';
@@ -251,7 +251,7 @@ describe('an unreadable server', () => {
 
   test.each(states)(
     'creates no "yes" or "no", and removes no proven "no": %s',
-    (_, world, proofs, setup) => {
+    async (_, world, proofs, setup) => {
       const uids = [...world.views.keys(), ...world.sentinels.keys()];
       const property = fc.property(fc.subarray(uids, { minLength: 1 }), (hidden) => {
         const all = namespaceOf(hide(world, hidden), setup).redises;
@@ -260,7 +260,7 @@ describe('an unreadable server', () => {
         if (proofs.length === 0) expect(answer).toBe('unread');
         else expect(isProven ? ['no'] : ['no', 'unread']).toContain(answer);
       });
-      fc.assert(property, { seed: 123, numRuns: 60 });
+      await fc.assert(property, { seed: 123, numRuns: 60 });
     },
   );
 });

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
@@ -41,8 +41,8 @@ const redactOf = (objects: readonly KubeObject[]): Redact => redactor(secretsOf(
 const hiddenIn = (objects: readonly KubeObject[]) =>
   hiddenPlaces(objects).map(({ value }) => value);
 
-test('no random value of an app stays in the manifests or in a log', () => {
-  fc.assert(
+test('no random value of an app stays in the manifests or in a log', async () => {
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const { values, givenTo } = unknownValues(seed);
       const objects = [...redis, ...givenTo(job('tests', ['tests']))];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { everywhere, hidingAll } from '../../../src/redact/literals.ts';
 import { matcher } from '../../../src/redact/matcher.ts';
@@ -6,7 +6,7 @@ import { matcher } from '../../../src/redact/matcher.ts';
 const anywhere = (values: readonly string[]) =>
   values.map((value) => ({ value, place: everywhere }));
 
-test('covers exactly the characters that a search for each value covers', () => {
+test('covers exactly the characters that a search for each value covers', async () => {
   const textOf = (maxLength: number) =>
     fc.string({ unit: fc.constantFrom('a', 'b', 'é'), minLength: 1, maxLength });
   const property = fc.property(fc.array(textOf(6)), textOf(60), (values, text) => {
@@ -17,7 +17,7 @@ test('covers exactly the characters that a search for each value covers', () => 
     for (const { start, end } of matcher(anywhere(values))(text)) found.fill(1, start, end);
     expect(found).toEqual(expected);
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
 test.each([

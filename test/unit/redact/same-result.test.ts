@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { fix } from '../../../src/api.ts';
 import { evaluate } from '../../../src/checker/evaluate.ts';
@@ -53,14 +53,20 @@ test('many recorded failures quote a log', () => {
   expect(failures.length).toBeGreaterThan(15);
 });
 
-test.each(failures)('$name is judged the same if words of its logs are secrets', ({ run }) => {
-  const control = judged(run, (text) => text);
-  const words = wordsIn(run);
-  for (const some of [words, ...fc.sample(fc.subarray([...words]), { seed, numRuns: 1 })]) {
-    expect(judged(run, redactor(secretsOf([secretOf(some)], [])))).toEqual(control);
-    expect(judged(run, redactor(secretsOf([], some)))).toEqual(control);
-  }
-});
+test.each(failures)(
+  '$name is judged the same if words of its logs are secrets',
+  async ({ run }) => {
+    const control = judged(run, (text) => text);
+    const words = wordsIn(run);
+    for (const some of [
+      words,
+      ...(await fc.sample(fc.subarray([...words]), { seed, numRuns: 1 })),
+    ]) {
+      expect(judged(run, redactor(secretsOf([secretOf(some)], [])))).toEqual(control);
+      expect(judged(run, redactor(secretsOf([], some)))).toEqual(control);
+    }
+  },
+);
 
 const harmless = fc.subarray(
   `sync require file instance signature append appendonly always everysec save data yes redis
@@ -82,7 +88,7 @@ test('a patch is the same with harmless values in a ConfigMap, in a Secret, or b
   };
   const keys = fc.array(fc.noBias(fc.stringMatching(/^[A-Za-z0-9]{24}$/)), { minLength: 1 });
   await fc.assert(
-    fc.asyncProperty(harmless, keys, async (values, more) => {
+    fc.property(harmless, keys, async (values, more) => {
       const { stringData: data, ...secret } = secretOf(values);
       const configMap = { ...secret, kind: 'ConfigMap', data };
       const control = await patchWith(configMap);

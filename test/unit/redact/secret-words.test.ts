@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { sarifOf } from '../../../src/lint/sarif.ts';
@@ -14,7 +14,7 @@ import { leaksIn, plantedSecrets, serverWith } from '../../support/planted-secre
 const withFile = (text: string, file = 'redis.conf') =>
   serverWith([{ file, text, value: '' }], ['redis-server', `/secret/${file}`]);
 
-test('no planted secret is left in a log or in the stored manifests', () => {
+test('no planted secret is left in a log or in the stored manifests', async () => {
   const property = fc.property(plantedSecrets, (planted) => {
     const objects = serverWith(planted, ['redis-server']);
     const redact = redactor(secretsOf(objects, []));
@@ -29,11 +29,11 @@ test('no planted secret is left in a log or in the stored manifests', () => {
     const output = [...lines.map(redact), storedManifests(objects, redact)].join('\n');
     expect(leaksIn(output, planted)).toEqual([]);
   });
-  fc.assert(property, { seed: 1, numRuns: 15, endOnFailure: true });
+  await fc.assert(property, { seed: 1, numRuns: 15, endOnFailure: true });
 });
 
 test('no output of lint shows a planted secret', async () => {
-  const property = fc.asyncProperty(plantedSecrets, async (planted) => {
+  const property = fc.property(plantedSecrets, async (planted) => {
     for (const one of planted.filter(({ file }) => /conf$|acl$|^block/.test(file))) {
       const objects = withFile(`${one.text.trim()} # rotated\nport 6379 # usual\n`);
       const result = await lintWithFixes({ objects }, {});

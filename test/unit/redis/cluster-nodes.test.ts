@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseClusterNodes, parseNodesConf } from '../../../src/redis/cluster-nodes.ts';
 
@@ -85,7 +85,7 @@ describe('CLUSTER NODES', () => {
     expect(() => parseClusterNodes(`${good}\n${line}`)).toThrow(message);
   });
 
-  it('reads back whatever it is given in the printed form', () => {
+  it('reads back whatever it is given in the printed form', async () => {
     const id = fc.string({
       unit: fc.constantFrom(...'0123456789abcdef'),
       minLength: 40,
@@ -108,7 +108,7 @@ describe('CLUSTER NODES', () => {
       linkState: fc.constantFrom('connected', 'disconnected'),
       slots: fc.array(range, { maxLength: 3 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(node), (nodes) => {
         const text = nodes
           .map((n) =>
@@ -126,9 +126,9 @@ describe('CLUSTER NODES', () => {
     );
   });
 
-  it('never crashes and never skips a line: all are nodes, or an error says which is not', () => {
+  it('never crashes and never skips a line: all are nodes, or an error says which is not', async () => {
     const good = `${a} 10.0.0.1:6379@16379 master - 0 0 1 connected 0-5460`;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(good.length), fc.string({ maxLength: 3 }), (at, noise) => {
         const text = good.slice(0, at) + noise + good.slice(at + 1);
         try {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatAddress, parseAddress } from '../../../src/redis/address.ts';
 import { parseClusterInfo } from '../../../src/redis/cluster-info.ts';
@@ -55,8 +55,8 @@ describe('CLUSTER SLOTS', () => {
     expect(() => parseClusterSlots(reply)).toThrow(message);
   });
 
-  it('takes any reply or names its fault', () => {
-    fc.assert(
+  it('takes any reply or names its fault', async () => {
+    await fc.assert(
       fc.property(fc.anything(), (reply) => {
         try {
           parseClusterSlots(reply);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isReplyError } from '../../../src/redis/outcome.ts';
 import { encodeCommands, type Reply, RespReader } from '../../../src/redis/resp.ts';
@@ -42,15 +42,15 @@ const { reply } = fc.letrec((tie) => ({
 }));
 
 describe('reading RESP2', () => {
-  it('gives every reply, however the bytes are cut', () => {
-    fc.assert(
+  it('gives every reply, however the bytes are cut', async () => {
+    await fc.assert(
       fc.property(
         fc.array(reply, { maxLength: 8 }),
-        fc.infiniteStream(fc.integer({ min: 1, max: 30 })),
+        fc.iterator(fc.integer({ min: 1, max: 30 }), { minLength: Infinity }),
         (replies, sizes) => {
           const bytes = Buffer.from(replies.map(encode).join(''));
           const pieces: Buffer[] = [];
-          for (let at = 0; at < bytes.length; ) {
+          for (let at = 0; at < bytes.length;) {
             const size = Number(sizes.next().value);
             pieces.push(bytes.subarray(at, at + size));
             at += size;
@@ -91,11 +91,11 @@ describe('reading RESP2', () => {
   });
 });
 
-it('commands are lists of bulk strings, their lengths in bytes', () => {
+it('commands are lists of bulk strings, their lengths in bytes', async () => {
   expect(encodeCommands([['SET', 'clé', ''], ['PING']])).toBe(
     '*3\r\n$3\r\nSET\r\n$4\r\nclé\r\n$0\r\n\r\n*1\r\n$4\r\nPING\r\n',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary' }), { minLength: 1 }), (argv) => {
       expect(readAll([Buffer.from(encodeCommands([argv]))])).toEqual([argv]);
     }),

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   masterAddress,
@@ -168,10 +168,10 @@ describe('the address of a master', () => {
 describe('the stable text', () => {
   const lists = ['masters', 'replicas', 'sentinels'] as const;
 
-  it('differs wherever what is read does, and only there', () => {
+  it('differs wherever what is read does, and only there', async () => {
     let hidden = 0;
     const differ = { same: 0, other: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...versions),
         fc.constantFrom(...lists),

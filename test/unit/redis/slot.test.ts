@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ledgerKey } from '../../../src/redis/ledger-key.ts';
 import { crc16, hashTag, keyForRange, keySlot } from '../../../src/redis/slot.ts';
@@ -37,17 +37,17 @@ describe('slots', () => {
     expect(hashTag(key)).toBe(tag);
   });
 
-  it('keeps every key with its hash tag in the slot of the tag', () => {
+  it('keeps every key with its hash tag in the slot of the tag', async () => {
     const tag = fc.string({ minLength: 1 }).filter((text) => !/[{}]/.test(text));
-    fc.assert(
+    await fc.assert(
       fc.property(tag, fc.string(), (name, rest) => {
         expect(keySlot(`{${name}}${rest}`)).toBe(keySlot(name));
       }),
     );
   });
 
-  it('finds a key for any range, the same one each time', () => {
-    fc.assert(
+  it('finds a key for any range, the same one each time', async () => {
+    await fc.assert(
       fc.property(fc.nat(16383), fc.nat(16383), (a, b) => {
         const range = { from: Math.min(a, b), to: Math.max(a, b) };
         const key = keyForRange('rkc:r1:', [range]);
@@ -83,9 +83,9 @@ describe('the ledger key', () => {
     expect(() => ledgerKey(key)).toThrow(/cannot have a ledger in its slot/);
   });
 
-  it('is in the slot of its key, whatever the key', () => {
+  it('is in the slot of its key, whatever the key', async () => {
     const key = fc.string({ unit: fc.constantFrom('a', 'b', '{', '}', 'ü') });
-    fc.assert(
+    await fc.assert(
       fc.property(key, (text) => {
         let ledger: string;
         try {

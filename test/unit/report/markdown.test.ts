@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { withinLimit } from '../../../src/report/markdown.ts';
 
@@ -16,13 +16,13 @@ describe('withinLimit', () => {
     expect(text).toMatch(/Cut here: report\.json has the rest, 6 KiB more\.\n$/);
   });
 
-  test('nothing is open at the cut, and it stays below the limit', () => {
+  test('nothing is open at the cut, and it stays below the limit', async () => {
     const part = fc.oneof(
       fc.constant('- a line of a list, ünlike the others\n'),
       fc.constant('<details><summary>s</summary>\n\n- inside\n\n</details>\n\n'),
       fc.constant('```mermaid\ngantt\n  section <details>\n```\n\n'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { minLength: 20, maxLength: 60 }), fc.nat(1200), (parts, more) => {
         const text = parts.join('');
         const limit = 500 + more;

@@ -17,7 +17,7 @@ interface Apt {
   }): object;
 }
 const scripts = join(import.meta.dirname, '..', '..', '..', 'scripts');
-const required = createRequire(join(scripts, 'node24.cjs'));
+const required = createRequire(join(scripts, 'prepare.cjs'));
 const { aptGet, openPatience } = required('./apt.cjs') as Apt;
 
 let dir: string;
@@ -77,7 +77,7 @@ test('any other failure is one at once', () => {
   expect([calls(), said]).toEqual([1, []]);
 });
 
-/** scripts/node24.cjs as root on a Linux that has no program but apt-get, with this patience. */
+/** scripts/prepare.cjs as root on a Linux that has no program but apt-get, with this patience. */
 function bareMachine(patience: object): { ensurePackages(): void } {
   const standIns: Readonly<Record<string, object>> = {
     'node:fs': { existsSync: (path: string) => path === join(dir, 'apt-get') },
@@ -94,7 +94,7 @@ function bareMachine(patience: object): { ensurePackages(): void } {
     process: { platform: 'linux', env: process.env, getuid: () => 0, exit },
     console: { error: () => {} },
   };
-  const source = readFileSync(join(scripts, 'node24.cjs'), 'utf8');
+  const source = readFileSync(join(scripts, 'prepare.cjs'), 'utf8');
   compileFunction(source, Object.keys(scope))(...Object.values(scope));
   return module.exports;
 }

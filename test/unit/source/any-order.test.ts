@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { lintSource, readSource } from '../../../src/lint/lint.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
@@ -57,7 +57,7 @@ test.each<[string, boolean]>([
     // An order of the files is one of these orders.
     const orders = fc.shuffledSubarray([...objects], { minLength: objects.length });
     await fc.assert(
-      fc.asyncProperty(orders, async (order) => {
+      fc.property(orders, async (order) => {
         expect(await outcomeOf(order)).toEqual(expected);
       }),
       { seed: 1, numRuns: 6, examples: [[objects.toReversed()]], endOnFailure: true },

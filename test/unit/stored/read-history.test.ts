@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { buildHistory, type History } from '../../../src/checker/history.ts';
 import { UsageError } from '../../../src/model/errors.ts';
@@ -128,9 +128,9 @@ describe('the fast path', () => {
     .array(fc.tuple(operation, rewrite), { minLength: 2, maxLength: 8 })
     .map((lines) => Buffer.from(lines.map(([one, change]) => change(lineOf(one))).join('')));
 
-  test('agrees with JSON.parse on seeded histories, complete or truncated', () => {
+  test('agrees with JSON.parse on seeded histories, complete or truncated', async () => {
     const seen = { fast: 0, histories: 0, errors: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(text, fc.option(fc.nat(), { freq: 2 }), (whole, cut) => {
         const bytes = cut === null ? whole : whole.subarray(0, cut % whole.length);
         const expected = resultOf(parsed, stored(bytes));

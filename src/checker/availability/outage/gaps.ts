@@ -43,7 +43,7 @@ function skipShort(
   toUs: number,
 ): number {
   let reachedUs = fromUs;
-  for (let baseUs = Number.NEGATIVE_INFINITY; reachedUs > baseUs; ) {
+  for (let baseUs = Number.NEGATIVE_INFINITY; reachedUs > baseUs;) {
     baseUs = reachedUs;
     for (let key = 0; key < ends.length; key++) {
       const times = ends[key] as Times;

@@ -74,7 +74,7 @@ function matched(lines: readonly TemplateLine[], output: readonly string[]): rea
     }
   }
   const sources = output.map(() => -1);
-  for (let [line, at] = [lines.length, output.length]; line > 0 && at > 0; ) {
+  for (let [line, at] = [lines.length, output.length]; line > 0 && at > 0;) {
     if (score(line, at) === score(line - 1, at)) line--;
     else if (score(line, at) === score(line, at - 1)) at--;
     else sources[--at] = --line;

@@ -63,7 +63,7 @@ export async function outlastFailingProbes(
 ): Promise<void> {
   const { provider, clock, signal } = context;
   await awaitFirstAttempt(context, uids, sinceUs);
-  for (const untilMs = clock.wallMs() + maxWaitMs; clock.wallMs() < untilMs; ) {
+  for (const untilMs = clock.wallMs() + maxWaitMs; clock.wallMs() < untilMs;) {
     const events = await provider.list('Event', null, signal).catch(() => []);
     const pending = pendingLiveness(await podsOf(context, uids), events, clock.wallMs());
     if (!pending.some(({ state }) => state === 'failing')) return;

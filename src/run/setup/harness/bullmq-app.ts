@@ -7,7 +7,7 @@ import { clientFolder, type PackageContext } from '../../client-package/client-p
 import { packLibrary } from '../../client-package/node-package.ts';
 import { appFiles } from '../../client-package/script-files.ts';
 
-export const bullmqVersion = '6.9.10';
+export const bullmqVersion = '6.9.14';
 
 /** The app's own ConfigMap stays, because the observer mounts it too. */
 const filesName = 'hit-counter-app-bullmq';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { finalStates } from '../../../../src/checker/applications/judge-applications.ts';
 import { faultAccounts } from '../../../../src/checker/availability/fault-account.ts';
@@ -114,7 +114,7 @@ describe.each(notPassing)('%s', (name, verdict, check, text) => {
     );
   });
 
-  test('does not pass for a stall and another attempt', () => {
+  test('does not pass for a stall and another attempt', async () => {
     const stalls = fc.property(share, fc.integer({ min: 1, max: 4 }), (at, seconds) => {
       const fromUs = at * phaseUs(run, 'drain');
       const events = run.events.map((one) =>
@@ -124,7 +124,7 @@ describe.each(notPassing)('%s', (name, verdict, check, text) => {
       );
       expect(withPerfectAttempt(evidence(run, events))).not.toBe('pass');
     });
-    fc.assert(stalls, seeded);
+    await fc.assert(stalls, seeded);
   });
 });
 
@@ -147,16 +147,16 @@ describe.each(passing)('%s', (name) => {
   const kinds = ['probe-tries', 'workloads-watched', 'job'].filter((kind) =>
     run.events.some((one) => one.kind === kind && one.atUs > phaseUs(run, 'recover')),
   );
-  test.each(kinds)('does not pass without its later %s events', (kind) => {
+  test.each(kinds)('does not pass without its later %s events', async (kind) => {
     const removals = fc.property(share, (at) => {
       const fromUs = faultUs(run) + at * (phaseUs(run, 'recover') - faultUs(run));
       const events = run.events.filter((one) => one.kind !== kind || one.atUs < fromUs);
       expect(evaluate(evidence(run, events)).verdict).not.toBe('pass');
     });
-    fc.assert(removals, seeded);
+    await fc.assert(removals, seeded);
   });
 
-  test('does not pass when later evidence contradicts it', () => {
+  test('does not pass when later evidence contradicts it', async () => {
     const subjects = findings.flatMap((one) => one.subjects ?? []);
     const names = subjects.map((one) => one.name.split('/').at(-1) ?? '');
     const podDown = (atUs: number): StoredRun => {
@@ -194,17 +194,17 @@ describe.each(passing)('%s', (name) => {
         const edited = breakDown(endUs - (2 + 4 * at) * 1e6);
         expect(evaluate(evidence(edited)).verdict, breakDown.name).not.toBe('pass');
       });
-      fc.assert(endings, { ...seeded, numRuns: 3 });
+      await fc.assert(endings, { ...seeded, numRuns: 3 });
     }
   });
 });
 
-test('a worker does not pass without its later event lines', () => {
+test('a worker does not pass without its later event lines', async () => {
   const run = recording('started-job-retried');
   const removals = fc.property(share, (kept) => {
     expect(evaluate(evidence(run, run.events, 0.1 + 0.7 * kept)).verdict).not.toBe('pass');
   });
-  fc.assert(removals, seeded);
+  await fc.assert(removals, seeded);
 });
 
 test.each([
@@ -212,7 +212,7 @@ test.each([
   'app-crash-loop-slow-boot-control',
   'probe-six-pods-healthy',
   'started-job-retried',
-])('%s does not pass with a client down at its end, whenever that began', (name) => {
+])('%s does not pass with a client down at its end, whenever that began', async (name) => {
   const run = recording(name);
   expect(evaluate(evidence(run)).verdict).toBe('pass');
   const clients = run.events
@@ -244,5 +244,5 @@ test.each([
       });
     },
   );
-  fc.assert(breakdowns, { ...seeded, numRuns: 10 });
+  await fc.assert(breakdowns, { ...seeded, numRuns: 10 });
 });

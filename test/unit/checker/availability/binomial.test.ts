@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   binomialCdf,
@@ -19,8 +19,8 @@ describe('the exact binomial bound', () => {
     expect(upperBound(hits, trials, confidence)).toBeCloseTo(bound, 5);
   });
 
-  test('is where so few hits would have had a chance of 1 - confidence', () => {
-    fc.assert(
+  test('is where so few hits would have had a chance of 1 - confidence', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 200 }), fc.nat(199), (trials, number) => {
         const hits = number % trials;
         const bound = upperBound(hits, trials, 0.95);

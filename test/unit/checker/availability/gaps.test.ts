@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { eachGap } from '../../../../src/checker/availability/outage/gaps.ts';
 
@@ -76,10 +76,10 @@ describe('the times between acknowledged writes', () => {
     expect(gaps(ends, fromUs, toUs)).toEqual(wanted);
   });
 
-  test('leaving out short ones loses no longer one, nor the last end', () => {
+  test('leaving out short ones loses no longer one, nor the last end', async () => {
     const times = fc.array(fc.nat(60), { maxLength: 20 }).map((list) => list.sort((a, b) => a - b));
     const ends = fc.array(times, { maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(ends, fc.nat(20), fc.nat(70), fc.nat(6), (lists, fromUs, toUs, shortUs) => {
         const found: [number, number][] = [];
         const columns = lists.map((list) => Float64Array.from(list));

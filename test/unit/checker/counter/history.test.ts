@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ascendingOrder, firstFrom } from '../../../../src/checker/ascending.ts';
 import { openLedgers } from '../../../../src/checker/counter/ledgers.ts';
@@ -25,8 +25,8 @@ describe('ascendingOrder', () => {
     fc.oneof(fc.nat(20), fc.nat(2 ** 31), fc.maxSafeInteger(), fc.double({ noNaN: true })),
     { maxLength: 60 },
   );
-  test('sorts as a stable comparison sort does', () => {
-    fc.assert(
+  test('sorts as a stable comparison sort does', async () => {
+    await fc.assert(
       fc.property(times, (values) => {
         const wanted = values
           .map((value, index) => ({ value, index }))
@@ -39,8 +39,8 @@ describe('ascendingOrder', () => {
     );
   });
 
-  test('firstFrom agrees with a linear search', () => {
-    fc.assert(
+  test('firstFrom agrees with a linear search', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(9)), fc.integer({ min: -1, max: 10 }), (values, bound) => {
         const sorted = Float64Array.from(values).sort();
         const walk = (passes: (value: number) => boolean) => {
@@ -56,7 +56,7 @@ describe('ascendingOrder', () => {
 });
 
 describe('the history in columns', () => {
-  test('finds every op id again, also long, empty, repeated and foreign ones', () => {
+  test('finds every op id again, also long, empty, repeated and foreign ones', async () => {
     const ids = fc.array(
       fc.oneof(
         fc.string({ maxLength: 20 }),
@@ -65,7 +65,7 @@ describe('the history in columns', () => {
       ),
       { maxLength: 40 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(ids, fc.array(fc.nat(5), { minLength: 40 }), (names, starts) => {
         const operations = names.map((id, index) =>
           operation({ id, startUs: starts[index] ?? 0, endUs: 9 }),
@@ -160,9 +160,9 @@ describe('the ledgers', () => {
   });
 });
 
-test('stale reads are those that a comparison of all pairs finds, the deepest first', () => {
+test('stale reads are those that a comparison of all pairs finds, the deepest first', async () => {
   const entry = fc.record({ start: fc.nat(20), length: fc.nat(10), value: fc.nat(8) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry, { maxLength: 25 }), fc.nat(4), (entries, most) => {
       const history = historyOf(
         entries.map(({ start, length, value }, index) =>

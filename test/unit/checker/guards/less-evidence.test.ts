@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
@@ -104,9 +104,9 @@ const numRuns = process.env.MUTATION ? 10 : 60;
 
 describe.each(Object.entries(passingScripts))('a passing run (%s)', (_, options) => {
   const evidence: ScriptedEvidence = { ...scriptRun(options), topology: 'cluster-auth' };
-  test('never fails, and passes only with all required evidence', () => {
+  test('never fails, and passes only with all required evidence', async () => {
     expect(evaluate(evidence).verdict).toBe('pass');
-    fc.assert(
+    await fc.assert(
       fc.property(damage, (what) => {
         const { gone, evaluation } = damaged(evidence, what);
         const failing = evaluation.findings.filter(({ verdict }) => verdict === 'fail');
@@ -130,9 +130,9 @@ describe.each(Object.entries(passingScripts))('a passing run (%s)', (_, options)
 describe.each(Object.entries(failuresOf))('a failing run (%s)', (name, options) => {
   const topology = name === 'an open server' ? 'cluster-auth' : 'cluster';
   const evidence: ScriptedEvidence = { ...scriptRun(options), topology };
-  test('never passes', () => {
+  test('never passes', async () => {
     expect(evaluate(evidence).verdict).toBe('fail');
-    fc.assert(
+    await fc.assert(
       fc.property(damage, (what) => {
         expect(damaged(evidence, what).evaluation.verdict).not.toBe('pass');
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { EventBody } from '../../../../src/model/event.ts';
@@ -35,8 +35,8 @@ describe('what is missing is never a fail, and never a pass where it was needed'
     expect(verdict).toBe('inconclusive');
   });
 
-  test('evidence truncated at any time', () => {
-    fc.assert(
+  test('evidence truncated at any time', async () => {
+    await fc.assert(
       fc.property(fc.nat(endUs), (untilUs) => {
         const evaluation = evaluate({
           ...healthy,
@@ -50,12 +50,12 @@ describe('what is missing is never a fail, and never a pass where it was needed'
     );
   });
 
-  test('events with distinct timestamps give the same findings in any order', () => {
+  test('events with distinct timestamps give the same findings in any order', async () => {
     const evidence = scriptRun({
       events: (events) => events.map((event, number) => ({ ...event, atUs: event.atUs + number })),
     });
     const wanted = evaluate(evidence);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.shuffledSubarray([...evidence.events], { minLength: evidence.events.length }),
         (events) => {
@@ -73,8 +73,8 @@ describe('one thing wrong in the counters is seen, wherever it is', () => {
   );
   const any = fc.constantFrom(...acknowledged);
 
-  test('an acknowledged number that is not the ledger’s', () => {
-    fc.assert(
+  test('an acknowledged number that is not the ledger’s', async () => {
+    await fc.assert(
       fc.property(any, fc.constantFrom(-3, -1, 1, 3), (index, by) => {
         const evaluation = judge({
           history: (h) => {
@@ -88,8 +88,8 @@ describe('one thing wrong in the counters is seen, wherever it is', () => {
     );
   });
 
-  test('an acknowledged request that the ledger lacks', () => {
-    fc.assert(
+  test('an acknowledged request that the ledger lacks', async () => {
+    await fc.assert(
       fc.property(any, (index) => {
         const gone = history[index];
         const evaluation = judge({
@@ -111,8 +111,8 @@ describe('one thing wrong in the counters is seen, wherever it is', () => {
     );
   });
 
-  test('a request applied twice, or two in the wrong order', () => {
-    fc.assert(
+  test('a request applied twice, or two in the wrong order', async () => {
+    await fc.assert(
       fc.property(any, fc.boolean(), (index, twice) => {
         const { id = '', key = '' } = history[index] ?? {};
         const evaluation = judge({

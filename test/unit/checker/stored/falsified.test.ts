@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
@@ -114,14 +114,14 @@ describe.each<RunName>(['cluster', 'sentinel', 'standalone'])('%s', (name) => {
   const numbered = run.events.map((event, index): RunEvent => ({ ...event, seq: index + 1 }));
   const judged = (events: readonly RunEvent[]) => evaluate({ ...evidenceOf(run), events });
 
-  test('changing any one recorded field prevents a pass', () => {
+  test('changing any one recorded field prevents a pass', async () => {
     const all = statements(numbered);
     const byField = Map.groupBy(all, ({ path }) =>
       path.filter((p) => typeof p === 'string').join(),
     );
     // each field as often as any other, however many lines have it
     const any = fc.constantFrom(...byField.values()).chain((some) => fc.constantFrom(...some));
-    fc.assert(
+    await fc.assert(
       fc.property(any, ({ place, path, value }) => {
         const events = numbered.with(place, otherwise(numbered[place] as RunEvent, path, value));
         expect(judged(events).verdict).not.toBe('pass');
@@ -130,11 +130,11 @@ describe.each<RunName>(['cluster', 'sentinel', 'standalone'])('%s', (name) => {
     );
   });
 
-  test('neither passes nor fails when lines are missing', () => {
+  test('neither passes nor fails when lines are missing', async () => {
     const closing = numbered.findIndex(
       (event) => event.kind === 'phase' && event.name === 'report',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(closing - 1), fc.constantFrom(1, 3, 30), (from, count) => {
         const { verdict, findings } = judged(numbered.toSpliced(from, count));
         expect(findings.filter((finding) => finding.verdict === 'fail')).toEqual([]);

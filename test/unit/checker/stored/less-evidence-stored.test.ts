@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../src/checker/evaluate.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
@@ -89,9 +89,9 @@ describe.each<RunName>(['sentinel', 'standalone', 'cluster', 'two-masters'])('%s
         verdict === 'fail' && !expectedRed && id !== 'outage-within-budget',
     );
 
-  test('never fails, and passes only with all required evidence', () => {
+  test('never fails, and passes only with all required evidence', async () => {
     expect(evaluate(evidence).verdict).toBe('pass');
-    fc.assert(
+    await fc.assert(
       fc.property(damage, (what) => {
         const { gone, lost, events, operations } = damaged(run, what);
         const { findings, verdict } = evaluate({ ...evidence, events, operations });
@@ -172,7 +172,7 @@ const failingRuns: readonly (readonly [RunName, string, (run: StoredRun) => Stor
   ],
 ];
 
-test.each(failingRuns)('%s, which fails because %s, never passes', (name, _, breakRun) => {
+test.each(failingRuns)('%s, which fails because %s, never passes', async (name, _, breakRun) => {
   const run = breakRun(storedRun(name));
   const verdictOf = ({ events, operations }: Pick<StoredRun, 'events' | 'operations'>) => {
     // numbered anew: a gap in the numbers alone would keep any run from passing
@@ -183,7 +183,7 @@ test.each(failingRuns)('%s, which fails because %s, never passes', (name, _, bre
   // what the failures rest on, which chance seldom takes away whole
   const whole = { share: 1, from: 0, length: 1, requests: 'none', seed: 1 } as const;
   const examples: [Damage][] = [[{ ...whole, of: ['ledger'] }], [{ ...whole, of: ['canary'] }]];
-  fc.assert(
+  await fc.assert(
     fc.property(damage, (what) => {
       expect(verdictOf(damaged(run, what))).not.toBe('pass');
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { printable, printableJson } from '../../../../src/model/text/printable.ts';
 import { escapedCell } from '../../../../src/report/markdown.ts';
@@ -17,12 +17,12 @@ test.each([
   expect(printable(text)).toBe(shown);
 });
 
-test('printed text has nothing that a terminal or the runner obeys', () => {
-  fc.assert(fc.property(podText, (text) => !obeyed.test(printable(text))));
+test('printed text has nothing that a terminal or the runner obeys', async () => {
+  await fc.assert(fc.property(podText, (text) => !obeyed.test(printable(text))));
 });
 
-test('JSON is escaped too and keeps its value', () => {
-  fc.assert(
+test('JSON is escaped too and keeps its value', async () => {
+  await fc.assert(
     fc.property(podText, (text) => {
       const json = printableJson({ text });
       expect(json).not.toMatch(obeyed);
@@ -31,6 +31,6 @@ test('JSON is escaped too and keeps its value', () => {
   );
 });
 
-test('a summary cell is escaped too', () => {
-  fc.assert(fc.property(podText, (text) => !obeyed.test(`| ${escapedCell(text)} |`)));
+test('a summary cell is escaped too', async () => {
+  await fc.assert(fc.property(podText, (text) => !obeyed.test(`| ${escapedCell(text)} |`)));
 });

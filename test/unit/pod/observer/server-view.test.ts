@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { lookDigest, lookOffset, readLook } from '../../../../src/pod/observer/server-view.ts';
 import type { Reply } from '../../../../src/redis/connection.ts';
@@ -104,8 +104,8 @@ const viewOf = (replies: readonly Reply[]) => {
 };
 
 describe('the digest of a poll', () => {
-  it('is the same whatever moves by itself', () => {
-    fc.assert(
+  it('is the same whatever moves by itself', async () => {
+    await fc.assert(
       fc.property(state, moving, moving, (state, before, now) => {
         const first = repliesOf(state, before);
         const second = repliesOf(state, now);
@@ -116,9 +116,9 @@ describe('the digest of a poll', () => {
     );
   });
 
-  it('parsing only the polls whose digest changed gives the same views as parsing all', () => {
+  it('parsing only the polls whose digest changed gives the same views as parsing all', async () => {
     const step = fc.record({ state: fc.option(state, { freq: 1 }), moving });
-    fc.assert(
+    await fc.assert(
       fc.property(state, fc.array(step, { maxLength: 20 }), (start, steps) => {
         let now = start;
         let digest: string | null = null;
@@ -135,9 +135,9 @@ describe('the digest of a poll', () => {
     );
   });
 
-  it('differs wherever a single character makes another view, or none', () => {
+  it('differs wherever a single character makes another view, or none', async () => {
     let hidden = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         state,
         moving,
@@ -159,16 +159,19 @@ describe('the digest of a poll', () => {
     expect(hidden).toBeGreaterThan(0);
   });
 
-  it('is none where a reply is an error: it may be another one next time', () => {
-    fc.assert(
+  it('is none where a reply is an error: it may be another one next time', async () => {
+    await fc.assert(
       fc.property(state, moving, fc.integer({ min: 1, max: 5 }), (state, moving, reply) => {
         expect(lookDigest(repliesOf(state, moving).with(reply, replyError('ERR x')))).toBeNull();
       }),
     );
   });
 
-  it('distinguishes a PING error from a reply', () => {
-    const [, ...others] = repliesOf(fc.sample(state, 1)[0] as State, [0, 0, 0, 0, 0, 0, 0, 0]);
+  it('distinguishes a PING error from a reply', async () => {
+    const [, ...others] = repliesOf(
+      (await fc.sample(state, { numRuns: 1 }))[0] as State,
+      [0, 0, 0, 0, 0, 0, 0, 0],
+    );
     expect(lookDigest([replyError('LOADING'), ...others])).not.toBe(
       lookDigest(['PONG', ...others]),
     );

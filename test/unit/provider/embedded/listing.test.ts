@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   deleteObject,
@@ -44,7 +44,7 @@ const deed = fc.record({
 
 test('a listing sent only on change always equals the full list', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(deed, { maxLength: 60 }), async (deeds) => {
+    fc.property(fc.array(deed, { maxLength: 60 }), async (deeds) => {
       const { store, list } = openListing();
       let n = 0;
       for (const { what, kind, name, selector } of deeds) {

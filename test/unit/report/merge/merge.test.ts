@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { reasonsOf } from '../../../../src/checker/compose.ts';
 import { stepsOf } from '../../../../src/model/fault-step.ts';
@@ -49,9 +49,9 @@ describe('twenty reports', () => {
     expect(operations).toMatchObject({ attempted: 200, ok: 200, lost: 0 });
   });
 
-  test('are the same in any order, and given twice', () => {
+  test('are the same in any order, and given twice', async () => {
     const whole = JSON.stringify(mergeReports(twenty));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(twenty, { minLength: 20 }), (shuffled) => {
         expect(JSON.stringify(mergeReports(shuffled))).toBe(whole);
       }),

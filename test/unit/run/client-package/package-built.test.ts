@@ -109,10 +109,10 @@ describe('packageBuilt', () => {
     await expectUsageError(pack('go-redis'), 'needs Go, but go is not on PATH');
     await installGo('go1.22', failWith('go: go.mod requires go >= 1.26.0 (running go 1.22)'));
     await expectUsageError(pack('go-redis'), 'needs Go 1.26.0 or later, but this is go1.22');
-    await expectUsageError(pack('jedis'), 'needs a JDK, 17 or later, but javac is not on PATH');
-    await installJdk('11.0.2');
-    await expectUsageError(pack('jedis'), 'is 11.0.2');
+    await expectUsageError(pack('jedis'), 'needs a JDK, 25 or later, but javac is not on PATH');
     await installJdk('21.0.1');
+    await expectUsageError(pack('jedis'), 'is 21.0.1');
+    await installJdk('25.0.1');
     await expectUsageError(pack('jedis'), 'needs Maven');
   });
 
@@ -127,7 +127,7 @@ describe('packageBuilt', () => {
     );
     await expectUsageError(pack('go-redis', '9.99.0'), 'does not serve this version');
     await expectUsageError(pack('go-redis', '8.11.5'), 'versions 9.x');
-    await installJdk('21.0.1');
+    await installJdk('25.0.1');
     await install(
       'bin/mvn',
       failWith('Could not find artifact redis.clients:jedis:jar:9.9.9 in x'),
@@ -136,19 +136,19 @@ describe('packageBuilt', () => {
   });
 
   it('refuses a version that the app does not compile against', async () => {
-    await installJdk('21.0.1');
+    await installJdk('25.0.1');
     await install('bin/mvn', failWith('[ERROR] COMPILATION ERROR'));
     await expectUsageError(pack('jedis', '3.0.0'), 'does not compile against this version');
   });
 
   it('does not blame the version for a registry that cannot be reached', async () => {
-    await installJdk('21.0.1');
+    await installJdk('25.0.1');
     await install('bin/mvn', failWith('Could not transfer artifact redis.clients:jedis:jar:8.0.2'));
     await expect(pack('jedis')).rejects.toThrow(InfrastructureError);
   });
 
   it("hides the login in a registry's URL", async () => {
-    await installJdk('21.0.1');
+    await installJdk('25.0.1');
     await install(
       'bin/mvn',
       failWith('Could not transfer from (https://ci:s3@cret@mirror.test/m2)'),

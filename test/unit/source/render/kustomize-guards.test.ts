@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { kustomizeGuards } from '../../../../src/source/render/kustomize-guards.ts';
 import { folderOf } from '../../kube/manifest-files.ts';
@@ -34,7 +34,7 @@ test.for([
     const harmless = fc
       .array(fc.oneof(fc.tuple(operand), fc.tuple(fc.constantFrom<string>(...known), operand)))
       .map((groups) => [...groups.flat(), chart]);
-    fc.assert(
+    await fc.assert(
       fc.property(harmless, option, fc.nat(), (words, unknown, at) => {
         expect(run(words).stdout.split('\0')).toEqual([command, ...words, '']);
         expect(run(words.toSpliced(at % (words.length + 1), 0, unknown))).toMatchObject({

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { positionOf } from '../../../../src/kube/manifest-source.ts';
 import { serversOf } from '../../../../src/source/server/server.ts';
@@ -151,7 +151,7 @@ test("a client in the server's image is no server", () => {
   ).toEqual([]);
 });
 
-test('the shell reader ends on any text', () => {
+test('the shell reader ends on any text', async () => {
   const token = fc.constantFrom(
     ...'\'"`$(){}<>|&;\\\n\r\v #a='.split(''),
     'if ',
@@ -160,7 +160,7 @@ test('the shell reader ends on any text', () => {
     '<<',
     'function ',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(token, { maxLength: 40 }), (tokens) => {
       expect(parseShell(tokens.join('')).length).toBeLessThanOrEqual(tokens.length);
     }),

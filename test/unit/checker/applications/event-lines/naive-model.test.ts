@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judgeLines } from '../../../../../src/checker/applications/event-lines/judge-lines.ts';
 import { faultAccounts } from '../../../../../src/checker/availability/fault-account.ts';
@@ -42,7 +42,7 @@ function naiveHolds(lines: readonly Printed[]) {
 }
 
 describe('the checks of event lines agree with a quadratic model', () => {
-  it('on grants and overlaps', () => {
+  it('on grants and overlaps', async () => {
     const line = fc
       .tuple(
         fc.integer({ min: 30_000, max: 30_600 }),
@@ -56,7 +56,7 @@ describe('the checks of event lines agree with a quadratic model', () => {
           leaseMs === null ? [ms, pod, event, id] : [ms, pod, event, id, leaseMs],
       );
     const seen = new Set<boolean>();
-    fc.assert(
+    await fc.assert(
       fc.property(distinct(line), (lines) => {
         const holds = naiveHolds(lines);
         const held = holds.filter(({ fromMs, toMs }) => toMs > fromMs);
@@ -86,8 +86,8 @@ describe('the checks of event lines agree with a quadratic model', () => {
     ),
   );
 
-  it('on the counts of jobs', () => {
-    fc.assert(
+  it('on the counts of jobs', async () => {
+    await fc.assert(
       fc.property(jobLines, (lines) => {
         const timesOf = (event: string, id: string) =>
           lines.filter((line) => line[2] === event && line[3] === id).map(([ms]) => ms);
@@ -111,10 +111,10 @@ describe('the checks of event lines agree with a quadratic model', () => {
     );
   });
 
-  it('on the longest stand-still of a producer, and its verdict', () => {
+  it('on the longest stand-still of a producer, and its verdict', async () => {
     const pauses = fc.array(fc.integer({ min: 1, max: 15_000 }), { minLength: 20, maxLength: 40 });
     const seen = new Set<string | undefined>();
-    fc.assert(
+    await fc.assert(
       fc.property(pauses, (lengthsMs) => {
         const later = lengthsMs.map((_, at) => lengthsMs.slice(0, at + 1).reduce((a, b) => a + b));
         const before = Array.from({ length: 11 }, (_, at) => (at - 10) * 100);

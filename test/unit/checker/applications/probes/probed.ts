@@ -31,7 +31,7 @@ export function probedRun(app: App, options: ProbedOptions = {}): ScriptedEviden
   };
   const events: RunEvent[] = [];
   let before: TryOutcome = 'ok';
-  for (let startUs = 6_500_000; ; ) {
+  for (let startUs = 6_500_000; ;) {
     const result = app(startUs / 1e6);
     const [outcome, seconds] = typeof result === 'string' ? [result, 0.01] : (result ?? [null, 0]);
     const endUs = startUs + seconds * 1e6;

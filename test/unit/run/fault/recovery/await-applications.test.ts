@@ -41,7 +41,7 @@ function scene({ worksAt = () => false, name = 'blackhole', promoted = true, ...
   let nowMs = 0;
   let workedMs = Number.NEGATIVE_INFINITY;
   const advance = (ms: number): void => {
-    for (const endMs = nowMs + ms; nowMs < endMs; ) {
+    for (const endMs = nowMs + ms; nowMs < endMs;) {
       nowMs += 100;
       if (worksAt(nowMs)) workedMs = nowMs;
       if (given.stalledUntilMs === undefined || nowMs % 1000 !== 0) continue;
