@@ -32,22 +32,15 @@ async function upgradeOf(change: ChangedManifests, verdict: 'pass' | 'fail') {
   return readReport(join(step.dir, 'report', 'upgrade')).report;
 }
 
-test(
-  'a setting that never reaches the Sentinels fails the step, after one upgrade',
-  options,
-  async () => {
-    const report = await upgradeOf(fixThatNeverArrives, 'fail');
-    // The stored report also has the base's slow failover, which precedes the upgrade.
-    expect(redChecks(report)).toEqual(['outage-within-budget', 'settings-applied']);
-    expect(finding(report, 'settings-applied').observed).toMatch(
-      /down-after-milliseconds mymaster is still 30000 .* 2000 .*\/data\/sentinel\.conf/,
-    );
-    expect(report.plan.faults.steps?.map(({ fault }) => fault)).toEqual([
-      'master-delete',
-      'upgrade',
-    ]);
-  },
-);
+test('a setting that never reaches the Sentinels fails the step', options, async () => {
+  const report = await upgradeOf(fixThatNeverArrives, 'fail');
+  // The base's failover is too slow, so the upgrade of a fresh base decides.
+  expect(redChecks(report)).toEqual(['settings-applied']);
+  expect(finding(report, 'settings-applied').observed).toMatch(
+    /down-after-milliseconds mymaster is still 30000 .* 2000 .*\/data\/sentinel\.conf/,
+  );
+  expect(new Set(report.faults.map(({ name }) => name))).toEqual(new Set(['upgrade']));
+});
 
 test("the example's start script brings that setting to the same Sentinels", options, async () => {
   const { base } = fixThatNeverArrives;
