@@ -22,7 +22,7 @@ test.concurrent('a default run deletes one Sentinel that has a pod of its own', 
   using workspace = openWorkspace();
   const manifests = join(root, 'test/fixtures/sentinel-pods.yaml');
   const args = ['run', ...onEmbedded, '--manifests', manifests, '--rate', '60'];
-  const { exitCode, stdout } = await runForVerdict(workspace, args);
+  const { exitCode, stdout } = await runForVerdict({ ...workspace, withDefaultClient: true }, args);
   expect(exitCode, stdout).toBe(0);
   const names = readReport(workspace.reportDir).report.faults.map(({ name }) => name);
   expect(names.slice(-2)).toEqual(['sentinel-delete', 'process-kill']);
