@@ -142,7 +142,10 @@ data:
     has '^cluster_slots_assigned:0$' && exit 0
     has '^cluster_state:ok$' || exit 1
     # A master never waits for its replica, which needs the master first.
-    has ' myself,master' || has '^master_link_status:up$'
+    has ' myself,master' || has '^master_link_status:up$' && exit 0
+    # Kubernetes 1.37 deletes every unready pod of a rollout at once. So a replica that has synced stays
+    # ready for 999 s without its master. The number is -1 until the first sync.
+    has '^master_link_down_since_seconds:[0-9]\{1,3\}$'
   introduce.sh: |
     #!/bin/sh
     # Until every peer has this pod at its present address: asks those that have it elsewhere to meet it here.

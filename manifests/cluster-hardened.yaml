@@ -352,7 +352,10 @@ data:
       exit
     fi
     has cluster_state:ok || exit 1
-    has ' myself,master' || has master_link_status:up
+    # rolling-restart: Kubernetes 1.37 deletes every unready pod of a rollout at once. So a replica that has synced
+    # stays ready for 999 s without its master. The number is -1 until the first sync.
+    has ' myself,master' || has master_link_status:up ||
+      echo "$state" | grep -qE '^master_link_down_since_seconds:[0-9]{1,3}[^0-9]'
 ---
 apiVersion: v1
 kind: Service

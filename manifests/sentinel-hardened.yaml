@@ -348,10 +348,13 @@ data:
     #!/bin/sh
     # The readiness probe: this server is the master, or a replica that has the data and may be promoted.
     state=$(redis-cli info replication)
-    case "$state" in
-      *role:master* | *master_link_status:up*slave_priority:[1-9]*) ;;
-      *) echo "$state" | grep -E '^([A-Z]+ |master_link_status|slave_priority)'; exit 1 ;;
-    esac
+    has() { echo "$state" | grep -qE "^$1"; }
+    has role:master && exit
+    # rolling-restart: Kubernetes 1.37 deletes every unready pod of a rollout at once. So a replica that has synced
+    # stays ready for 999 s without its master. The number is -1 until the first sync.
+    has '(master_link_status:up|master_link_down_since_seconds:[0-9]{1,3}[^0-9])' && has 'slave_priority:[1-9]' && exit
+    echo "$state" | grep -E '^([A-Z]+ |master_link_status|slave_priority)'
+    exit 1
 ---
 apiVersion: v1
 kind: Service

@@ -57,9 +57,10 @@ spec:
               exec redis-server --dir /data --appendonly yes --protected-mode no \
                 --repl-diskless-sync-delay 0 --replica-announce-ip "$self" "$@"
           ports: [{name: redis, containerPort: 6379}]
+          # A replica that has synced stays ready for 999 s without its master, or a rollout would delete it too.
           readinessProbe:
             exec:
-              command: [sh, -c, 'redis-cli info replication | grep -qE "^(role:master|master_link_status:up)"']
+              command: [sh, -c, 'redis-cli info replication | grep -qE "^(role:master|master_link_status:up|master_link_down_since_seconds:[0-9]{1,3}[^0-9])"']
             periodSeconds: 2
             timeoutSeconds: 5
           volumeMounts: [{name: data, mountPath: /data}]

@@ -394,9 +394,11 @@ spec:
             timeoutSeconds: 2
             failureThreshold: 600
           # Ready is "has the data": a rolling restart goes on only when the copy is complete.
+          # A replica that has synced stays ready for 999 s without its master, because Kubernetes 1.37 deletes every
+          # unready pod of a rollout at once. The number is -1 until the first sync.
           readinessProbe:
             exec:
-              command: [sh, -c, 'redis-cli info replication | grep -qE "^(role:master|master_link_status:up)"']
+              command: [sh, -c, 'redis-cli info replication | grep -qE "^(role:master|master_link_status:up|master_link_down_since_seconds:[0-9]{1,3}[^0-9])"']
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2

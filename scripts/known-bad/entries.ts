@@ -37,6 +37,7 @@ export type ControlName =
   | 'Sentinels, natural'
   | 'Sentinels, failover'
   | 'Sentinels, restart'
+  | 'Sentinels, rollout'
   | 'Sentinels, two pods'
   | 'restored cluster'
   | 'restored Sentinels'
@@ -87,6 +88,7 @@ const withSecret = ['--auth', 'secret:redis-cluster-auth/password'] as const;
 const withSentinelSecret = ['--auth', 'secret:redis-sentinel-auth/password'] as const;
 /** Three in a row are the default, and one is enough to show it. */
 const once = ['--failovers', '1'] as const;
+const rolled = ['--fault', 'rolling-restart', ...once] as const;
 const longOutage = ['--fault', 'long-outage'] as const;
 const sentinelDeleted = ['--fault', 'sentinel-delete', ...once, ...withSentinelSecret] as const;
 const twoPods = ['scripts/known-bad/two-pods.yaml'] as const;
@@ -135,6 +137,7 @@ export const controls: Readonly<Record<ControlName, Control>> = {
     mode: 'promoted',
   },
   'Sentinels, restart': { file: { shipped: 'sentinel' }, flags: [...restarted, ...once] },
+  'Sentinels, rollout': { file: { shipped: 'sentinel' }, flags: rolled },
   'Sentinels, two pods': { file: { shipped: 'sentinel' }, flags: twoPods },
   proxy: { file: { shipped: 'sentinel-proxy' }, flags: [...paused, ...once] },
 };
@@ -653,6 +656,19 @@ export const entries: readonly Entry[] = [
     control: 'Sentinels',
     base: 'sentinel',
     edits: sentinel.slowHook,
+  },
+  {
+    name: 'sentinel-unready-without-master',
+    mistake:
+      'A replica is ready only while its link is up, and the pods are Parallel: a rollout deletes it with its master.',
+    origin: 'The shipped sentinel.yaml up to 1.9.0, on Kubernetes 1.37.',
+    hiddenBy: 'Every failover passes, and so does a rollout that begins with a replica.',
+    fault: [...rolled, ...withSentinelSecret],
+    failingCheck: 'counter-continuity',
+    cause: 'rollout-deleted-unready-replicas',
+    control: 'Sentinels, rollout',
+    base: 'sentinel',
+    edits: sentinel.unreadyWithoutMaster,
   },
   {
     name: 'sentinel-no-fence',

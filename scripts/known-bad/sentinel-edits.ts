@@ -36,6 +36,16 @@ export const waitsTooLong: SentinelEdit = () => [
   },
 ];
 
+export const unreadyWithoutMaster: SentinelEdit = (text) => [
+  // The election must outlast the probe's two failures, as it does in the shipped file.
+  { from: 'down-after-milliseconds mymaster 2000', to: 'down-after-milliseconds mymaster 5000' },
+  {
+    from: blockOf(text, '          # A replica that has synced stays', '          readinessProbe:'),
+    to: '',
+  },
+  { from: '|master_link_down_since_seconds:[0-9]{1,3}[^0-9]', to: '' },
+];
+
 export const noPasswordForSentinel: SentinelEdit = () => [
   { from: `      printf 'sentinel auth-pass %s "%s"\\n' "$MASTER_NAME" "$quoted"\n`, to: '' },
 ];

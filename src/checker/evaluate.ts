@@ -3,7 +3,7 @@ import type { RouteResult } from '../model/application/routes.ts';
 import type { WorkloadResult } from '../model/application/workload.ts';
 import { unjudgedSettingsOf } from '../model/event/settings.ts';
 import type { FaultRecord } from '../model/fault.ts';
-import { type FaultList, firstAttemptOf } from '../model/fault-step.ts';
+import { type FaultList, firstAttemptOf, isMove } from '../model/fault-step.ts';
 import type {
   ClientResult,
   FailoverStatistics,
@@ -205,7 +205,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
   const unjudgedSettings = unjudgedSettingsOf(settings?.servers ?? []);
   const confinement = confinementOf(run);
   const left = leftovers(run);
-  const injected = run.faults.filter(({ injectedUs }) => injectedUs !== null);
+  const injected = run.faults.filter(({ id, injectedUs }) => injectedUs !== null && !isMove(id));
   const leftOut = leftOutFailovers(run);
   const notJudged = notJudgedOf(
     [

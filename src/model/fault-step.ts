@@ -46,6 +46,14 @@ export const sentinelStep: FaultStep = {
 /** What ends the default faults. The plan's hold, grace period and target are for its deletions. */
 export const crashStep: FaultStep = { ...sentinelStep, fault: 'process-kill', crash: true };
 
+/** Deletes the master before a rollout, until the pod that goes first has that role. */
+export const moveStep: FaultStep = { ...sentinelStep, fault: defaultFault, awayMs: 0 };
+
+/** Whether a fault is such a deletion. It has no place in the plan, so its number is negative. */
+export function isMove(id: string): boolean {
+  return (numberOf(id) ?? 0) < 0;
+}
+
 /** Whether a deletion holds its pod only so long that the server returns during the election. */
 export function isAimed(step: Pick<FaultStep, 'fault' | 'return'>): boolean {
   return step.fault === defaultFault && step.return === 'during-election';
@@ -90,6 +98,7 @@ export function withList(faults: FaultPlan, list: FaultList): FaultPlan {
 
 /** The step for the nth fault of a run, counted from 1; the steps are taken in turn. */
 export function stepOfNumber(faults: Steps, number: number): FaultStep {
+  if (number < 1) return moveStep;
   const steps = stepsOf(faults);
   return steps[(number - 1) % steps.length] ?? steps[0];
 }
@@ -125,9 +134,10 @@ export function leastFaults({ steps, repetitions }: FaultList): number {
   return steps.length * repetitions;
 }
 
-/** The id under which the nth fault of a run is recorded: `f2`, and `f2.3` for its third attempt. */
+/** The id of the nth fault of a run: `f2`, `f2.3` for its third attempt, and `m1` for the first move. */
 export function faultId(number: number, attempt = 1): string {
-  return attempt === 1 ? `f${number}` : `f${number}.${attempt}`;
+  const id = number < 0 ? `m${-number}` : `f${number}`;
+  return attempt === 1 ? id : `${id}.${attempt}`;
 }
 
 /** The id of the planned fault that an attempt belongs to. */
@@ -148,8 +158,8 @@ export function stepOfFault(faults: Steps, id: string): FaultStep | null {
 
 /** The place in the plan of the fault with this id, from 1; null when the id is not valid. */
 export function numberOf(id: string): number | null {
-  const number = /^f(\d+)$/.exec(firstAttemptOf(id))?.[1];
-  return number === undefined ? null : Number(number);
+  const [, kind, number] = /^([fm])(\d+)$/.exec(firstAttemptOf(id)) ?? [];
+  return number === undefined ? null : Number(number) * (kind === 'm' ? -1 : 1);
 }
 
 /** Groups the faults that are active together. `when: returned` starts a new group. */

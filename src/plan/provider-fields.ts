@@ -43,7 +43,7 @@ export const providerFields = {
     flag: 'not-ready-after',
     placeholder: 'DURATION',
     codec: duration(),
-    defaultText: '40s, as on a real cluster',
+    defaultText: '50s, as on a real cluster',
     description: 'embedded: how long a lost node is silent before it is NotReady',
     of: (plan) => plan.provider.notReadyAfterMs,
   }),

@@ -134,11 +134,11 @@ export const patientStartup = probeRemedy(
 );
 
 /**
- * A replica whose link was up before stays ready, or a master's failure would take the other pods,
- * and the Sentinels in them, out of their Services. Without such a link the number is -1, and before
- * 6.2 the Unix time.
+ * A replica whose link was up before stays ready, or a master's failure would take the other pods out
+ * of their Services, and a rollout would delete them. The 999 s outlast three elections with Sentinel's
+ * default timers. Without such a link the number is -1, and before 6.2 the Unix time.
  */
-const hasData = 'role:master|master_link_status:up|master_link_down_since_seconds:[0-9]{1,8}[^0-9]';
+const hasData = 'role:master|master_link_status:up|master_link_down_since_seconds:[0-9]{1,3}[^0-9]';
 /** In an ordered start the master may be a later pod, so a replica waits a minute for a sync to begin. */
 const waitsInVain = 'master_sync_in_progress:0|uptime_in_seconds:([6-9][0-9]|[0-9]{3})';
 
@@ -148,7 +148,7 @@ const readiness: Omit<Probe, 'isThere'> = {
     const synced = `${cli} info replication | grep -qE "^(${hasData}${orNoAuth(server)})"`;
     const orLate = `(${synced} || ${cli} info | grep -cE "^(${waitsInVain})" | grep -q 2)`;
     // A master that loads its data has the role already, and only PING says LOADING.
-    return `${cli} ping | grep -qE "PONG${orNoAuth(server)}" && ${server?.startsInOrder ? orLate : synced}`;
+    return `${cli} ping | grep -qE "PONG|MASTERDOWN${orNoAuth(server)}" && ${server?.startsInOrder ? orLate : synced}`;
   },
   timing: () => ({ periodSeconds: 2, timeoutSeconds: 3 }),
 };

@@ -4,6 +4,7 @@ import { allowsNoEviction, type ServerFacts } from '../model/server-facts.ts';
 import { exampleLines, type Field, fields } from './fields.ts';
 import { inSpecOf, podsOf } from './forms.ts';
 import type { Goal } from './goal.ts';
+import { readyWithoutMaster } from './probes.ts';
 import { type Correction, type Hazard, nothingToChange, remedy } from './remedy.ts';
 
 /** A pod's revision label has 63 characters, for this name, a dash and a hash of up to ten. */
@@ -73,8 +74,14 @@ export const recreate = remedy(
 export const parallelStart = remedy(
   { id: 'parallel-start', title: 'Start the pods in parallel' },
   inSpecOf('StatefulSet', 'podManagementPolicy: Parallel'),
-  ({ server }) => {
+  (setup) => {
+    const { server } = setup;
     if (!server.startsInOrder) return null;
+    // With such a probe, Parallel would let a rollout delete the replicas with their master.
+    if (server.probes.readinessNeedsMaster) {
+      const { title, write } = readyWithoutMaster;
+      return { ...write(setup), title, summary: title };
+    }
     const migration: Hazard = {
       kind: 'immutable-field',
       reason: 'podManagementPolicy is immutable',

@@ -29,7 +29,7 @@ const labels: Readonly<Record<PhaseName, string>> = {
 
 /** `f2.3` as `fault f2, attempt 3`. */
 function faultTitle(id: string): string {
-  return id.replace(/^(?=f\d)/, 'fault ').replace('.', ', attempt ');
+  return id.replace(/^(?=[fm]\d)/, 'fault ').replace('.', ', attempt ');
 }
 
 /** Runs one step of the scenario and records its beginning and its end, even when it fails. */

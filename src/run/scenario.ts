@@ -40,6 +40,7 @@ import {
 } from './fault/repeat.ts';
 import { currentExpectation } from './fault/rollout/applied-upgrade.ts';
 import { awaitRecovery } from './fault/rollout/await-rollout.ts';
+import { moveMasterFirst, preferringFirstPod } from './fault/rollout/move-master.ts';
 import { ownProxy, refuseForeignSentinels } from './find/foreign-servers.ts';
 import { refuseUnjoinedSetups } from './find/multiple-setups.ts';
 import { chooseKeys, type RunKeys } from './keys.ts';
@@ -205,11 +206,15 @@ async function injectFaults(
   contradiction: () => string | null,
 ): Promise<void> {
   const { keys, expectation } = during;
-  const inject = (number: number) => failover(context, during, number, verify);
   const isHealthy = () =>
     awaitHealthy(context, currentExpectation(context, expectation), 0, healthyAgainMs);
   const obstacleOf = (violation: () => Promise<string | null>) => async () =>
     (await violation()) ?? ((await isHealthy()) ? null : 'the set-up is not healthy again');
+  const injectAlone = (number: number) => failover(context, during, number, verify);
+  const inject = async (number: number) => {
+    await moveMasterFirst(context, number, { deleteMaster: injectAlone, isHealthy });
+    await injectAlone(number);
+  };
   const pods = loneSentinels(context.recorder.world).map(({ pod }) => pod);
   if (pods.length > 0) context.recorder.record({ kind: 'sentinel-pods', pods });
   using _announcing = announceFaults(context);
@@ -263,7 +268,9 @@ async function failover(
   using _transfers = watchTransfers(context);
   const isJoint = beginsJointGroup(context, number);
   const follow = isJoint ? followJointGroup : followFault;
-  const { faults, refused } = await follow(context, during, number);
+  const { faults, refused } = await preferringFirstPod(context, number, () =>
+    follow(context, during, number),
+  );
   if (refused) {
     context.recorder.record({
       kind: 'not-injected',

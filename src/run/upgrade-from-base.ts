@@ -145,7 +145,9 @@ function restartOfBase({ probes = [], ...upgrade }: Plan, { from, to }: UpgradeS
   // The base may lack the target of a new probe.
   const old = probes.filter(({ name }) => from.probes?.some((one) => one.name === name));
   const base = { ...upgrade, ...(old.length > 0 && { probes: old }), reportDir: to.reportDir };
-  return planOf(base, { id: 'base-restart', fault: restartFault, hold: 'auto' }, { failovers: 1 });
+  const row = { id: 'base-restart', fault: restartFault, hold: 'auto' } as const;
+  const restart = planOf(base, row, { failovers: 1 });
+  return { ...restart, faults: { ...restart.faults, isControl: true } };
 }
 
 /** Without `auth`, only the running servers tell which Secret has the password. */

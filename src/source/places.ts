@@ -200,6 +200,7 @@ function ofDataServer(server: Server): readonly AnchorCandidate[] {
     ['server-config', whole(settings.fileOrigin)],
     ['server-script', whole(launch?.origin)],
     ['server-liveness-probe', field(origin, 'livenessProbe')],
+    ['server-readiness-probe', field(origin, 'readinessProbe')],
     ['server-startup-probe', field(origin, 'startupProbe')],
     ['server-readiness-delay', longestProbeWait(server)],
     ['server-pre-stop-hook', field(origin, 'lifecycle', 'preStop')],

@@ -1,6 +1,6 @@
 /** Whether a pass with the patch answers a run without it. */
 
-import { firstAttemptOf, withList } from '../model/fault-step.ts';
+import { firstAttemptOf, isMove, withList } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
@@ -53,10 +53,12 @@ export function compareRuns(earlier: Named, passed: Named): Review {
 /** The faults of a run that the later run lacks. Pods and shards may have other names by then. */
 function missedFaults(earlier: Named, later: Named): readonly string[] {
   const faultsOf = ({ report }: Named): readonly string[] =>
-    report.faults.map(
-      ({ id, name, hold, target: { role }, return: returned }) =>
-        `${firstAttemptOf(id)} (${name} of a ${role === 'slave' ? 'replica' : role}, ${returned?.aim ? 'aimed at the election' : `hold ${hold}`}, on ${report.environment.provider})`,
-    );
+    report.faults
+      .filter(({ id }) => !isMove(id))
+      .map(
+        ({ id, name, hold, target: { role }, return: returned }) =>
+          `${firstAttemptOf(id)} (${name} of a ${role === 'slave' ? 'replica' : role}, ${returned?.aim ? 'aimed at the election' : `hold ${hold}`}, on ${report.environment.provider})`,
+      );
   const injected = faultsOf(later);
   return [...new Set(faultsOf(earlier))].filter((fault) => !injected.includes(fault));
 }

@@ -15,8 +15,8 @@ type Attribution = Omit<LoadResult, 'findings'>;
  * For each check, how many failovers of the run put it to the test and how many it failed. The unit
  * is the failover and not the request, because all requests of one failover share its fate. Only
  * faults that landed count, and undecided checks count as no trial. When a check of the whole run
- * fails, the failovers during which it happened count as failed; if that cannot be told, one more
- * does.
+ * fails, the failovers during which it happened count as failed; if that cannot be told and none has
+ * failed, one does.
  */
 export function failoverTrials(
   run: RunIndex,
@@ -44,7 +44,7 @@ export function failoverTrials(
     const open = own(fault).filter(isInconclusive);
     return !failed.includes(fault) && open.length > 0 && open.every(({ decidedBy }) => decidedBy);
   }).length;
-  const failedCount = Math.min(landed.length, failed.length + (blamed.hasUnattributed ? 1 : 0));
+  const failedCount = Math.min(landed.length, failed.length || Number(blamed.hasUnattributed));
   const lossy = faultsThatLost(run, workload.lost, rollbacks);
   const counted = workload.knowsAllLosses(findings);
   const lossyCount = landed.filter(({ id }) => lossy.has(id)).length;

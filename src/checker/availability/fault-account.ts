@@ -35,6 +35,7 @@ import { withPersistentErrors } from './outage/persistent-errors.ts';
 import { neverServedAgain } from './outage/served-again.ts';
 import { predictionOf, promotionFinding } from './promotion.ts';
 import { modeOf } from './recovery-mode.ts';
+import { deletionsInRollout } from './rollout-deletions.ts';
 import { withStaleReplicas } from './stale-replicas.ts';
 import { isHandoverOf, isMissed, type Moments, momentsOf, timelineOf } from './timeline.ts';
 import { withEarlyRestart } from './tolerated.ts';
@@ -191,6 +192,7 @@ function recordOf(
   const upgrades = ofKind(run.events, 'rollout').filter(({ faultId }) => faultId === fault.id);
   const isRemoved =
     upgrades[0]?.refusal === null && upgrades[0].resize.removed.includes(target.pod);
+  const deletion = deletionsInRollout(fault, run.events).find(({ pod }) => pod.uid === target.uid);
   return {
     id: fault.id,
     name: fault.name,
@@ -199,6 +201,7 @@ function recordOf(
     ...(zone !== null && { zone }),
     mode,
     ...(mode === 'restarted' && isMissed(fault, target, moments) && { missed: true }),
+    ...(deletion && { podsDown: deletion.podsDown }),
     ...(isRemoved && { removed: true }),
     ...(isHandoverOf(run, fault, target) ? { handover: true } : {}),
     ...(missedHandover(run, fault, target) && { missedHandover: true }),

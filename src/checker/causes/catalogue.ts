@@ -17,6 +17,7 @@ import { crashBehind } from './lifecycle/crashes.ts';
 import { formingCauses } from './lifecycle/forming.ts';
 import { missingRestartCauses } from './lifecycle/missing-restart.ts';
 import { orderedStartCauses } from './lifecycle/ordered-start.ts';
+import { deletedWhileUnready } from './lifecycle/parallel-rollout.ts';
 import { scaleInCauses } from './lifecycle/scale-in.ts';
 import { startCauses } from './lifecycle/start.ts';
 import { passwordChangedInRollout, upgradeCauses } from './lifecycle/upgrade.ts';
@@ -46,6 +47,7 @@ const entries = [
   ...restoreCauses,
   passwordChangedInRollout,
   ...orderedStartCauses,
+  deletedWhileUnready,
   ...twoPodCauses,
   ...scaleInCauses,
   ...addressCauses,

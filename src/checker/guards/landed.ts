@@ -77,7 +77,7 @@ export function landedFinding(run: RunIndex, fault: IndexedFault): Finding {
   const taken = traitsOf(fault).reusesAddress ? takenAddress(run, fault) : undefined;
   if (taken === null)
     return result('inconclusive', "no server of another shard got the master's old address");
-  return result(
+  const passed = result(
     'pass',
     [
       fault.landing?.detail ?? 'there was nothing to hit',
@@ -86,6 +86,10 @@ export function landedFinding(run: RunIndex, fault: IndexedFault): Finding {
     ].join('; '),
     stageLines(run, fault),
   );
+  const first = ofKind(run.events, 'master-elsewhere').find(({ faultId }) => faultId === fault.id);
+  if (!first) return passed;
+  const note = `A rollout that begins with the master was not tested. The master was not moved to ${first.pod}, which goes first: ${first.reason}`;
+  return { ...passed, note };
 }
 
 /** `fault-landed` for each step of the plan that the run could not inject. */

@@ -14,9 +14,8 @@ export const imageUpgrade: Fault = {
   name: 'image-upgrade',
   irreversible: true,
   rollsTo: 'to-images',
-  victimWas: 'upgraded one by one',
-  summary:
-    'Rolls every Redis pod to another image (--to-image), one after the other, as an upgrade does',
+  victimWas: 'upgraded',
+  summary: 'Rolls every Redis pod to another image (--to-image), as an upgrade does',
   unmetRequirement(given) {
     const { workloads, toImages } = given;
     if (toImages.length === 0) {

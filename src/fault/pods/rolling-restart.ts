@@ -11,6 +11,7 @@ export const restartAnnotation = 'redis-k8s-chaos/restarted';
 
 interface WorkloadSpec {
   readonly paused?: boolean;
+  readonly podManagementPolicy?: string;
   readonly updateStrategy?: {
     readonly type?: string;
     readonly rollingUpdate?: { readonly partition?: number };
@@ -21,16 +22,16 @@ interface WorkloadSpec {
 }
 
 /**
- * Restarts every Redis pod as an update does: the StatefulSet deletes one after the other, the
- * highest ordinal first, and waits until each is ready again. Every master shuts down gracefully
+ * Restarts every Redis pod as an update does: the StatefulSet deletes the highest ordinal first, and
+ * goes on when that pod is ready again. It does not spare an old pod that is unready. Every master shuts down gracefully
  * once, and the server that took over may be the next. A Deployment follows its strategy, which by
  * default starts a new pod before it stops the old one. Nothing is held or undone, because the
  * rollout ends by itself. Proxies and Sentinels in pods of their own roll at the same time.
  */
 export const rollingRestart: Fault = {
   name: 'rolling-restart',
-  victimWas: 'restarted one by one',
-  summary: 'Restarts every Redis pod, one after the other, as an update of the set-up does',
+  victimWas: 'restarted',
+  summary: 'Restarts every Redis pod, as an update of the set-up does',
   class: 'one-pod',
   ends: 'exit',
   losses: 'none',
@@ -61,6 +62,12 @@ export const rollingRestart: Fault = {
 /** Whether a restart takes this workload of Sentinels or proxies. An operator would undo it. */
 export function isRestartable(workload: KubeObject): boolean {
   return rolloutObstacle(workload) === null && !workload.metadata.ownerReferences?.length;
+}
+
+/** Whether a rollout of this workload deletes every old pod that is unready, from Kubernetes 1.37 on. */
+export function rollsInParallel({ spec }: KubeObject): boolean {
+  const { podManagementPolicy, updateStrategy } = (spec ?? {}) as WorkloadSpec;
+  return podManagementPolicy === 'Parallel' && updateStrategy?.type !== 'OnDelete';
 }
 
 /** Why a new pod template would not replace all pods; null when it would. */

@@ -24,7 +24,7 @@ export const upgrade: Fault = {
   name: 'upgrade',
   irreversible: true,
   rollsTo: 'to-setup',
-  victimWas: 'upgraded one by one',
+  victimWas: 'upgraded',
   summary:
     'Rolls out another set-up (--to-manifests, --to-chart, --to-values, --to-set) over the running one',
   unmetRequirement: () => null, // what rolls is checked when both set-ups are compared

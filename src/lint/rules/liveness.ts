@@ -13,7 +13,7 @@ import { dataFlag } from './capacity.ts';
 /** A probe that waits this long is taken for a deliberate last resort. */
 const lastResortSeconds = 300;
 
-const pingsMaster = 'the liveness probe pings the master';
+const pingsMaster = 'pings the master';
 
 /** Programs after which the outcome of a probe is still that of its greps. */
 const plainPrograms =
@@ -62,8 +62,8 @@ function needsReply(steps: readonly Step[], reply: string): boolean {
 const minStallMs = 10_000;
 
 /** The probe's commands with the mounted scripts that they name, also by a computed path. */
-function probeText({ container }: Subject): string {
-  const texts = new Set([traceHandler(container, 'livenessProbe')?.text ?? '']);
+function probeText({ container }: Subject, field: string): string {
+  const texts = new Set([traceHandler(container, field)?.text ?? '']);
   for (const text of texts) {
     for (const file of container.files.values())
       if (text.includes(`/${file.key}`)) texts.add(withoutComments(file.text));
@@ -71,8 +71,8 @@ function probeText({ container }: Subject): string {
   return [...texts].join('\n').replaceAll('\\\n', ' ');
 }
 
-function dialsMaster(server: Subject): boolean {
-  const text = probeText(server);
+function dialsMaster(server: Subject, field: string): boolean {
+  const text = probeText(server, field);
   if (/\|\|\s*(true|:|exit 0)/.test(text)) return false;
   const [master] = wordsOf(server, 'replicaof');
   return [...text.matchAll(/-cli\b[^\n|;&]* -h +"?([^\s"]+)[^\n|;&]* ping\b/gi)].some(
@@ -85,12 +85,11 @@ function dialsMaster(server: Subject): boolean {
 }
 
 /** Why the probe fails on a replica without its link; null when it does not, or may not. */
-function reasonOf(server: Subject): string | null {
-  const probe = traceHandler(server.container, 'livenessProbe');
-  if (dialsMaster(server)) return pingsMaster;
+export function whyNeedsMaster(server: Subject, field: string): string | null {
+  const probe = traceHandler(server.container, field);
+  if (dialsMaster(server, field)) return pingsMaster;
   if (!probe?.isComplete) return null;
-  if (needsReply(probe.steps, 'master_link_status:up'))
-    return 'the liveness probe requires master_link_status:up';
+  if (needsReply(probe.steps, 'master_link_status:up')) return 'requires master_link_status:up';
   // Before 7.0 such a replica still answers PING.
   const refusesPing =
     settingValue(server, 'replica-serve-stale-data', 'yes') === 'no' &&
@@ -102,7 +101,7 @@ function reasonOf(server: Subject): string | null {
     last.words.at(-1)?.toLowerCase() === 'ping' &&
     !last.isConditional;
   return refusesPing && (failsOnError || needsReply(probe.steps, 'PONG'))
-    ? 'the liveness probe requires PONG, and with replica-serve-stale-data no the reply is MASTERDOWN'
+    ? 'requires PONG, and with replica-serve-stale-data no the reply is MASTERDOWN'
     : null;
 }
 
@@ -118,13 +117,13 @@ export const livenessRules: readonly LintRule[] = [
     confirm: '--fault master-delete --data 1Gi',
     of: 'data',
     check(server) {
-      const reason = isReplicated(server) ? reasonOf(server) : null;
+      const reason = isReplicated(server) ? whyNeedsMaster(server, 'livenessProbe') : null;
       const seconds = failingSeconds(asMap(server.container.spec.livenessProbe));
       if (reason === null || seconds >= lastResortSeconds) return null;
       return {
         origin: below(server.container.origin, 'livenessProbe'),
         confirm: `--fault master-delete ${dataFlag(1024, server)}`,
-        message: `${reason}: a healthy replica is killed when its master is down${reason === pingsMaster ? '' : ', or its full sync lasts,'} for about ${seconds} s`,
+        message: `the liveness probe ${reason}: a healthy replica is killed when its master is down${reason === pingsMaster ? '' : ', or its full sync lasts,'} for about ${seconds} s`,
       };
     },
   },
@@ -144,7 +143,7 @@ export const impatientLivenessRule: LintRule = {
     const { spec, origin } = server.container;
     const silenceMs = fatalSilenceMs(asMap(spec.livenessProbe));
     // The kernel answers a TCP probe for a stalled server.
-    if (silenceMs >= minStallMs || !/-cli\b/.test(probeText(server))) return null;
+    if (silenceMs >= minStallMs || !/-cli\b/.test(probeText(server, 'livenessProbe'))) return null;
     return {
       origin: below(origin, 'livenessProbe'),
       message: `a server that is silent for ${silenceMs / 1000} s can be killed, so one slow command or disk write may restart it`,

@@ -1,5 +1,6 @@
-/** Rules for a pod that loses its readiness with the master, while the other pods need its Sentinel. */
+/** Rules for a replica that loses its readiness with the master. */
 
+import { rollsInParallel } from '../../fault/pods/rolling-restart.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -8,6 +9,7 @@ import { readinessNeedsMaster } from '../../source/server/probe-facts.ts';
 import type { Step } from '../../source/server/trace.ts';
 import type { LintRule } from '../rule.ts';
 import { hasSeveralPods, type Subject } from '../subject.ts';
+import { whyNeedsMaster } from './liveness.ts';
 
 /** Sentinels in pods of their own would promote the survivor, which is then ready again. */
 function staysUnready(server: Subject): boolean {
@@ -44,12 +46,38 @@ function hidingService(server: Subject): KubeObject | undefined {
   return ways.every((way) => way.length > 0 && way.every(hides)) ? ways[0]?.[0] : undefined;
 }
 
+const stayReady = {
+  summary: remedies.readyWithoutMaster.title,
+  remedy: remedies.readyWithoutMaster,
+};
+
 export const readinessRules: readonly LintRule[] = [
+  {
+    id: 'rollout-deletes-unready-replicas',
+    severity: 'warning',
+    description:
+      'a replica is not ready without its master, and a Parallel rollout deletes unready pods at once',
+    fix: stayReady,
+    confirm: '--fault rolling-restart',
+    of: 'data',
+    check(server) {
+      const { workload, container, sentinels, isCluster } = server;
+      const mayHoldMaster = hasSeveralPods(server) && (isCluster || sentinels.length > 0);
+      if (!mayHoldMaster || !rollsInParallel(workload)) return null;
+      if (!readinessNeedsMaster(container) && !whyNeedsMaster(server, 'readinessProbe'))
+        return null;
+      return {
+        origin: below(container.origin, 'readinessProbe'),
+        message:
+          'the readiness probe fails on a replica without its master; with podManagementPolicy Parallel, Kubernetes 1.37 and later delete every unready pod of a rollout at once, so the replicas may go down with their master',
+      };
+    },
+  },
   {
     id: 'ordered-start-needs-master',
     severity: 'warning',
     description: 'a replica is not ready without its master, and OrderedReady waits for it',
-    fix: { summary: 'Set podManagementPolicy: Parallel', remedy: remedies.parallelStart },
+    fix: stayReady,
     confirm: '--only pair-delete --claims one-pod,majority',
     of: 'data',
     check(server) {
@@ -57,7 +85,7 @@ export const readinessRules: readonly LintRule[] = [
       if (workload.kind !== 'StatefulSet' || !staysUnready(server)) return null;
       if (asMap(workload.spec).podManagementPolicy === 'Parallel') return null;
       return {
-        origin: { object: workload, path: ['spec', 'podManagementPolicy'] },
+        origin: below(server.container.origin, 'readinessProbe'),
         message:
           'the readiness probe fails on a replica without its master; if the first pod is left so, OrderedReady creates none of the pods whose Sentinels it needs for a failover',
       };
@@ -68,10 +96,7 @@ export const readinessRules: readonly LintRule[] = [
     severity: 'warning',
     description:
       'a replica is not ready without its master, and new pods ask only the Sentinels of ready pods',
-    fix: {
-      summary: 'Keep a replica that has synced ready while its master is down',
-      remedy: remedies.readyWithoutMaster,
-    },
+    fix: stayReady,
     confirm: '--only successor-delete --claims one-pod,majority',
     of: 'data',
     check(server) {

@@ -17,6 +17,7 @@ export type AroundFaultEvent =
   | RolloutProgressEvent
   | FaultEvent
   | SentinelPodsEvent
+  | MasterElsewhereEvent
   | NotInjectedEvent
   | DoseEvent
   | RepeatEvent
@@ -58,6 +59,15 @@ export interface FaultEvent {
 interface SentinelPodsEvent {
   readonly kind: 'sentinel-pods';
   readonly pods: readonly string[];
+}
+
+/** A rollout is about to begin, and the pod that goes first is not the master. */
+interface MasterElsewhereEvent {
+  readonly kind: 'master-elsewhere';
+  readonly faultId: string;
+  readonly pod: string;
+  /** Why the run has not moved the master there. */
+  readonly reason: string;
 }
 
 /** A step of the plan had no target, was refused, or waited in vain for its trigger. */

@@ -12,7 +12,7 @@ export type Anchor =
   | `${'server' | 'sentinel'}-${'config' | 'script' | 'workload'}`
   /** The container's `args`, or else its `command`, or else the container. */
   | `${'server' | 'sentinel'}-command`
-  | `server-${'startup' | 'liveness'}-probe`
+  | `server-${'startup' | 'liveness' | 'readiness'}-probe`
   | `app-${'liveness' | 'readiness'}-probe`
   /** The longest delay or period among the readiness and startup probes of a server's pod. */
   | 'server-readiness-delay'

@@ -139,6 +139,11 @@ export const fault = object('One victim of one fault', {
       'The fault did not hit this target, as when a rollout stops before it. Its mode does not apply',
     ),
   ),
+  podsDown: optional(
+    count(
+      'In a rollout: the pods of its workload that were down once this one was deleted, number',
+    ),
+  ),
   removed: optional(flag('An upgrade removed this pod by lowering a replica count')),
   timeline,
   releasedMs: optional(

@@ -156,7 +156,7 @@ export const plan = object('The plan as carried out', {
     nodes: count('Nodes of the cluster, number'),
     singleNode: optional(flag('True when one node was asked for, so that kind gets no more')),
     zones: optional(count('Zones over which the workers are labelled, number')),
-    notReadyAfterMs: orNull(number('Silence before a lost node is NotReady, ms; null: 40 s')),
+    notReadyAfterMs: orNull(number('Silence before a lost node is NotReady, ms; null: 50 s')),
     evictAfterMs: orNull(number('From NotReady to the deletion of its pods, ms; null: 300 s')),
     nodeImage: orNull(text('kind node image')),
     kindVersion: orNull(text('kind version')),
@@ -257,6 +257,7 @@ export const plan = object('The plan as carried out', {
     toSet: optional(list(text('KEY=VALUE'), 'Single values that the upgrade adds')),
     toSteps: optional(list(setupStep, 'The set-up’s steps after the upgrade')),
     fromBase: optional(flag('Whether the Action added this upgrade from a pull request’s base')),
+    isControl: optional(flag('Whether this restart of the base is compared with that upgrade')),
     skipsOwnRestart: optional(
       flag('Whether that upgrade restarts no server that it does not affect'),
     ),

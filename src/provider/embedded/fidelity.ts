@@ -16,7 +16,7 @@ const alwaysMissing: readonly string[] = [
 /** What several nodes can show, and what not. */
 function nodesMissing(nodes: number, { notReadyAfterMs, evictAfterMs }: NodeLossTimings): string[] {
   if (nodes === 1) return ['there is one node, so affinity and tolerations have no effect'];
-  const times = `NotReady after ${formatMs(notReadyAfterMs)} (40 s on a cluster), its pods deleted ${formatMs(evictAfterMs)} later (300 s)`;
+  const times = `NotReady after ${formatMs(notReadyAfterMs)} (50 s on a cluster), its pods deleted ${formatMs(evictAfterMs)} later (300 s)`;
   return [
     `${nodes} nodes, simulated by one process on one kernel; a lost one is ${times}`,
     'init containers and sidecars keep their restart count through a reboot and start without a back-off, whereas a kubelet may do either',

@@ -53,7 +53,7 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
     capabilities: capabilitiesOf.embedded,
     environment: () => ({
       provider: 'embedded',
-      kubernetes: 'embedded (imitates 1.34)',
+      kubernetes: 'embedded (imitates 1.37)',
       fidelity: [
         ...fidelityOf(nodes, nodeLoss),
         ...fidelity,

@@ -76,8 +76,16 @@ export function victimsWere(name: FaultRecord['name'], records: readonly FaultRe
   if (findFault(name).rollsTo && targets.every(({ missed }) => missed)) {
     return 'not replaced by the rollout';
   }
-  if (!targets.some(({ removed }) => removed)) return traitsOf(name).victimWas;
+  if (!targets.some(({ removed }) => removed)) return traitsOf(name).victimWas + paceText(targets);
   return targets.every(({ removed }) => removed) ? 'removed by a scale-in' : 'upgraded or removed';
+}
+
+/** How a rollout was seen to take its pods; empty for any other fault. */
+function paceText(targets: readonly FaultRecord[]): string {
+  const seen = targets.flatMap(({ podsDown }) => podsDown ?? []);
+  if (seen.length < 2) return '';
+  const most = Math.max(...seen);
+  return most > 1 ? `, ${most} at once` : ' one by one';
 }
 
 /** `upgrade hit only redis-5`, for one fault's targets; null unless it hit some and missed others. */

@@ -4,7 +4,13 @@ import {
   retryText,
 } from '../../checker/availability/lost-elections.ts';
 import { holdAfterPromotionMs } from '../../expectations/hold-after-promotion.ts';
-import { firstAttemptOf, leastFaults, numberOf, stepOfNumber } from '../../model/fault-step.ts';
+import {
+  firstAttemptOf,
+  isMove,
+  leastFaults,
+  numberOf,
+  stepOfNumber,
+} from '../../model/fault-step.ts';
 import { faultListOf } from '../../topology/fault-list.ts';
 import type { TopologyContext } from '../context.ts';
 import { timingOf } from './fault-timing.ts';
@@ -17,6 +23,7 @@ export function announceFaults(context: TopologyContext): Disposable {
   /** When each fault began. Faults that overlap count as one. */
   const beginsUs: number[] = [];
   const headingOf = (id: string, number: number, atUs: number): string => {
+    if (isMove(id)) return `fault ${id}, which moves the master to the pod that rolls first`;
     const { minutes = null } = plan.faults;
     const length = leastFaults(faultListOf(plan, context.topology, recorder.events));
     const title = `fault ${firstAttemptOf(id)}${minutes === null ? ` (of ${length})` : ''}`;

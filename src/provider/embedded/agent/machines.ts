@@ -5,7 +5,7 @@ import { podGateway } from './network/addresses.ts';
 /** `stopped`: without power. `cut`: running, but isolated from everything outside. */
 type MachineState = 'up' | 'stopped' | 'cut';
 
-/** When a lost machine has which consequences; on a real cluster after 40 s and 300 s. */
+/** When a lost machine has which consequences; on a real cluster after 50 s and 300 s. */
 export interface NodeLossTimings {
   /**
    * The silence after which the node and its pods count as not ready, ms
@@ -19,8 +19,8 @@ export interface NodeLossTimings {
   readonly evictAfterMs: number;
 }
 
-/** The defaults of kube-controller-manager 1.34 and kube-apiserver. */
-export const realNodeLoss: NodeLossTimings = { notReadyAfterMs: 40_000, evictAfterMs: 300_000 };
+/** The defaults of kube-controller-manager 1.37 and kube-apiserver. */
+export const realNodeLoss: NodeLossTimings = { notReadyAfterMs: 50_000, evictAfterMs: 300_000 };
 
 /**
  * The machines behind the nodes: which are up, since when others are not, and who waits for them.

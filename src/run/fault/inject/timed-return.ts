@@ -5,7 +5,9 @@ import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { aimedHoldMs, podStartMs } from '../../../expectations/pod-start.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import { defaultFault, type FaultTarget, masteredShard } from '../../../model/fault.ts';
-import { type FaultStep, isAimed } from '../../../model/fault-step.ts';
+import { type FaultStep, isAimed, moveStep } from '../../../model/fault-step.ts';
+import type { Plan } from '../../../model/plan.ts';
+import { isUsersCluster } from '../../../model/provider-traits.ts';
 import { NoFaultTarget, type TopologyContext } from '../../context.ts';
 import type { AimedFault, InjectedFault } from '../../injected-fault.ts';
 import { waitShown } from '../../watch/stall-aware-wait.ts';
@@ -15,12 +17,19 @@ function waitsForElection({ step }: AimedFault): boolean {
   return step.return !== undefined && step.return !== 'before-election';
 }
 
+/** A written budget is for the rollout, which keeps no pod down. A hold needs rights of its own. */
+function mayHoldMove({ faults, assert, probes = [], provider }: Plan): boolean {
+  const hasBudget = [assert, ...probes].some(({ outageBudgetMs }) => outageBudgetMs !== null);
+  return faults.hold !== 'none' && !hasBudget && !isUsersCluster(provider.name);
+}
+
 /** The default faults hold no pod that cannot be held, such as a Deployment's beside a StatefulSet. */
 export function stepForTargets(
   { plan, recorder }: TopologyContext,
   step: FaultStep,
   targets: readonly FaultTarget[],
 ): FaultStep {
+  if (step === moveStep) return mayHoldMove(plan) ? step : { ...step, hold: 'none' };
   const owners = targets.map(({ uid }) => recorder.world.pods.get(uid)?.pod.owner?.kind);
   const isUsualHold =
     step.fault === defaultFault &&

@@ -70,7 +70,7 @@ function httpGet(
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<AttemptOutcome> {
-  const headers: Record<string, string> = { 'user-agent': 'kube-probe/1.34', accept: '*/*' };
+  const headers: Record<string, string> = { 'user-agent': 'kube-probe/1.37', accept: '*/*' };
   for (const { name, value } of get.httpHeaders ?? []) headers[name.toLowerCase()] = value;
   return new Promise((resolve) => {
     const path = get.path ?? '/';

@@ -62,8 +62,8 @@ function rollOut(
 ): void {
   const wanted = deployment.spec.replicas ?? 1;
   const limits = deployment.spec.strategy?.rollingUpdate;
-  let surge = resolve(limits?.maxSurge ?? '25%', wanted, Math.ceil);
-  let unavailable = resolve(limits?.maxUnavailable ?? '25%', wanted, Math.floor);
+  let surge = podCount(limits?.maxSurge ?? '25%', wanted, Math.ceil);
+  let unavailable = podCount(limits?.maxUnavailable ?? '25%', wanted, Math.floor);
   // As in the API server, because with two zeros the rollout would never move.
   if (surge === 0 && unavailable === 0) unavailable = 1;
   if (old.every((set) => size(set) === 0)) surge = 0;
@@ -155,7 +155,8 @@ function counts(set: ReplicaSet): ReplicaCounts {
   return { replicas: 0, readyReplicas: 0, availableReplicas: 0, ...set.status };
 }
 
-function resolve(value: number | string, of: number, round: (n: number) => number): number {
+/** A number of pods that is given as such, or as a percentage. */
+export function podCount(value: number | string, of: number, round: (n: number) => number): number {
   return typeof value === 'number' ? value : round((Number.parseFloat(value) / 100) * of);
 }
 

@@ -15,11 +15,13 @@ import type { StatefulSet } from '../store/objects.ts';
 import type { Pod, PodTemplate } from '../store/pod-objects.ts';
 import type { ObjectStore } from '../store/store.ts';
 import { deleteObject } from './deletion.ts';
+import { podCount } from './deployment.ts';
 
 /**
  * One pass of the StatefulSet controller, by the rules of pkg/controller/statefulset: a pod that
  * still exists, however dead, prevents its successor; OrderedReady waits until each pod is ready
- * before the next; an update goes from the highest ordinal down, one pod at a time.
+ * before the next; an update goes from the highest ordinal down, within maxUnavailable. With Parallel
+ * it also deletes every old pod that is unavailable, as Kubernetes does from 1.37 on.
  */
 export function reconcileStatefulSet(store: ObjectStore, set: StatefulSet, nowMs: number): void {
   if (isTerminating(set)) return;
@@ -83,14 +85,14 @@ export function reconcileStatefulSet(store: ObjectStore, set: StatefulSet, nowMs
 
   function update(): void {
     if (set.spec.updateStrategy?.type === 'OnDelete') return;
+    const { maxUnavailable = 1 } = set.spec.updateStrategy?.rollingUpdate ?? {};
+    const limit = Math.max(1, podCount(maxUnavailable, wanted, Math.floor));
+    let room = limit - wanted + [...pods.values()].filter(healthy).length;
     for (let ordinal = start + wanted - 1; ordinal >= start + partition; ordinal--) {
       const pod = pods.get(ordinal);
-      if (!pod) return;
-      if (revisionOf(pod) !== revision && !isTerminating(pod)) {
-        deleteObject(store, pod);
-        return;
-      }
-      if (!healthy(pod)) return;
+      if (!pod || revisionOf(pod) === revision || isTerminating(pod)) continue;
+      // OrderedReady gets here only while all pods are available.
+      if (!healthy(pod) || room-- > 0) deleteObject(store, pod);
     }
   }
 }

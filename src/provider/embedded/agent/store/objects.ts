@@ -28,7 +28,7 @@ export interface StatefulSet extends Stored<'StatefulSet'> {
     podManagementPolicy?: 'OrderedReady' | 'Parallel';
     updateStrategy?: {
       type?: 'RollingUpdate' | 'OnDelete';
-      rollingUpdate?: { partition?: number };
+      rollingUpdate?: { partition?: number; maxUnavailable?: number | string };
     };
     minReadySeconds?: number;
     ordinals?: { start?: number };

@@ -83,10 +83,7 @@ export const workloadKinds: Readonly<Record<string, FieldRule>> = {
           podManagementPolicy: string,
           updateStrategy: object({
             type: string,
-            rollingUpdate: object({
-              partition: integer,
-              maxUnavailable: refuse('maxUnavailable of a StatefulSet', 1),
-            }),
+            rollingUpdate: object({ partition: integer, maxUnavailable: use }),
           }),
           minReadySeconds: integer,
           ordinals: object({ start: integer }),
