@@ -134,7 +134,7 @@ inputs:
     description: 'availability zones of the kind cluster or of embedded; the workers get their labels in turn (default: none)'
     required: false
   not-ready-after:
-    description: 'with the provider embedded: how long a lost node is silent before it is NotReady, as a duration such as 30s (default: 40s, as on a real cluster)'
+    description: 'with the provider embedded: how long a lost node is silent before it is NotReady, as a duration such as 30s (default: 50s, as on a real cluster)'
     required: false
   evict-after:
     description: 'with the provider embedded: how long a lost node is NotReady before its pods are deleted, as a duration such as 30s (default: 5m, as on a real cluster)'

@@ -2,7 +2,7 @@
 import type { ServerFacts } from '../model/server-facts.ts';
 import { exampleLines, fields } from './fields.ts';
 import { cliFor, inContainer, loginNote, whichLogin } from './forms.ts';
-import { nothingToChange, type Remedy, remedy } from './remedy.ts';
+import { type Hazard, nothingToChange, type Remedy, remedy } from './remedy.ts';
 
 interface Probe {
   readonly field: string;
@@ -13,6 +13,7 @@ interface Probe {
   isThere(now: ServerFacts, server: ServerFacts): boolean;
   /** Without any of these probes, the server does not have the mistake. */
   readonly corrects?: readonly string[];
+  migration?(server: ServerFacts): Hazard | undefined;
 }
 
 function probeValue({ field, script, timing }: Probe, server: ServerFacts | null) {
@@ -37,8 +38,10 @@ function probeRemedy(id: string, title: string, probe: Probe): Remedy {
     const question = doubtAbout(probe, server);
     if (probe.corrects?.every((name) => !server.fields.includes(`container.${name}`)))
       return { showsExample: true };
+    const migration = probe.migration?.(server);
     return {
       ...fields(server, { of: 'container' }, field),
+      ...(migration && { migration }),
       ...(question && { question }),
     };
   });
@@ -151,6 +154,13 @@ const readiness: Omit<Probe, 'isThere'> = {
     return `${cli} ping | grep -qE "PONG|MASTERDOWN${orNoAuth(server)}" && ${server?.startsInOrder ? orLate : synced}`;
   },
   timing: () => ({ periodSeconds: 2, timeoutSeconds: 3 }),
+  migration: ({ workload, startsInOrder, probes }) =>
+    workload.kind === 'StatefulSet' && !startsInOrder && probes.readinessNeedsMaster
+      ? {
+          kind: 'pods-go-together',
+          reason: 'the old pods have the old probe, so this rollout may delete them all at once',
+        }
+      : undefined,
 };
 
 export const readyInSync = probeRemedy(

@@ -26,6 +26,7 @@ export interface Hazard {
     | 'append-only'
     | 'immutable-field'
     | 'new-password'
+    | 'pods-go-together'
     | 'other';
   readonly reason: string;
   /** What is known to go wrong, for an owner who has to plan the steps. */

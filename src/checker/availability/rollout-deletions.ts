@@ -6,11 +6,12 @@ import { advance, isLasting, type WorldState } from '../../topology/state.ts';
 import { during, type IndexedFault } from '../run-index.ts';
 
 export interface Deletion {
-  /** The old pod, as it was last seen before its deletion. */
+  /** The old pod, as it was before the rollout. */
   readonly pod: PodState;
-  readonly before: WorldState;
   /** How many fewer ready pods its workload had then, without this one, than before the rollout. */
   readonly podsDown: number;
+  /** Its server was a replica that had lost its link since an earlier deletion. */
+  readonly hadLostLink: boolean;
 }
 
 /** In the order of the deletions; empty for a fault that is no rollout. */
@@ -20,21 +21,30 @@ export function deletionsInRollout(
 ): readonly Deletion[] {
   if (!findFault(fault.name).rollsTo) return [];
   const deletions: Deletion[] = [];
+  const withoutLink = new Set<string>();
+  const own = during(events, fault);
+  let left = [...fault.before.pods.values()].map(({ pod }) => pod).filter(isLasting);
   let world = fault.before;
-  for (const event of during(events, fault)) {
-    const before = world;
+  for (const [at, event] of own.entries()) {
     world = advance(world, event);
-    const uid = deletedBy(event);
-    const pod = before.pods.get(uid ?? '')?.pod;
-    if (!pod || pod.terminating || !fault.before.pods.has(pod.uid)) continue;
-    deletions.push({ pod, before, podsDown: readyPods(fault.before, pod) - readyPods(world, pod) });
+    if (event.kind === 'view' && event.view.server && deletions.length > 0) {
+      const isDown = event.view.server.replication.masterLink === 'down';
+      withoutLink[isDown ? 'add' : 'delete'](event.view.uid);
+    }
+    // The changes in one list of pods have no order.
+    if (!isOfPod(event) || isOfPod(own[at + 1])) continue;
+    const gone = left.filter(({ uid }) => world.pods.get(uid)?.pod.terminating !== false);
+    left = left.filter((pod) => !gone.includes(pod));
+    for (const pod of gone) {
+      const podsDown = Math.max(0, readyPods(fault.before, pod) - readyPods(world, pod));
+      deletions.push({ pod, podsDown, hadLostLink: withoutLink.has(pod.uid) });
+    }
   }
   return deletions;
 }
 
-function deletedBy(event: RunEvent): string | null {
-  if (event.kind === 'pod-gone') return event.uid;
-  return event.kind === 'pod' && event.pod.terminating ? event.pod.uid : null;
+function isOfPod(event: RunEvent | undefined): boolean {
+  return event?.kind === 'pod' || event?.kind === 'pod-gone';
 }
 
 function readyPods({ pods }: WorldState, like: PodState): number {

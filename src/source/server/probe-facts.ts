@@ -49,14 +49,15 @@ function localPort(words: readonly string[]): number {
 const asksOnly =
   /^(\w+-cli|(ba|da|a)?sh|.*\.sh|timeout|e?grep|awk|sed|head|tr|cut|set|export|echo|exit|test|\[\[?|)$/;
 
-function checksMore(container: Container, field: string): boolean {
+/** Whether the probe may remember an earlier result, in a file or in a script that is not shown. */
+function mayRemember(container: Container, field: string): boolean {
   const { steps = [], isComplete = true } = traceHandler(container, field) ?? {};
-  return (
-    !isComplete ||
-    steps.some(
-      ({ program, text }) => !asksOnly.test(program) || /(test|\[) (! )?-[defrswx] /.test(text),
-    )
-  );
+  return !isComplete || steps.some(({ text }) => /(test|\[) (! )?-[defrswx] /.test(text));
+}
+
+function checksMore(container: Container, field: string): boolean {
+  const { steps = [] } = traceHandler(container, field) ?? {};
+  return mayRemember(container, field) || steps.some(({ program }) => !asksOnly.test(program));
 }
 
 /** Whether the readiness probe wants a replica's link up, by INFO or ROLE, and shows no other way to pass. */
@@ -65,7 +66,7 @@ export function readinessNeedsMaster(container: Container): boolean {
   return (
     /link_status|\brole\b.*\bconnected\b/is.test(text) &&
     !/link_down_since|link_status:down/.test(text) &&
-    !checksMore(container, 'readinessProbe')
+    !mayRemember(container, 'readinessProbe')
   );
 }
 

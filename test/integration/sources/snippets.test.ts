@@ -248,6 +248,8 @@ test('a replica is ready once it has synced, and stays so while its master is do
   await master.kill();
   await expect.poll(info, { timeout: 30_000 }).toContain('master_link_status:down');
   expect((await run(command)).code).toBe(0);
+  await replica.call('CONFIG', 'SET', 'replica-serve-stale-data', 'no');
+  expect((await run(command)).code).toBe(0);
 });
 
 test.each([

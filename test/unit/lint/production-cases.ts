@@ -42,6 +42,10 @@ const readyIf = (probe: string): Parts => ({
   sentinel: ['sentinel monitor main redis-0.redis 6379 2'],
   container: { readinessProbe: shell(probe) },
 });
+const inParallel = (parts: Parts, more: object = {}): Parts => ({
+  ...parts,
+  workload: { podManagementPolicy: 'Parallel', ...more },
+});
 const ask = (host: string): string =>
   `redis-cli -h ${host} -p 26379 sentinel get-master-addr-by-name main`;
 const asking = (line: string, spec: object = {}): Parts => ({
@@ -211,6 +215,36 @@ export const productionCases: Record<string, { wrong: Parts[]; right: Parts[] }>
       underQuota({ pods: '2' }, { scopes: ['BestEffort'] }),
       underQuota({ cpu: '2' }, { scopes: ['Terminating'] }),
       underQuota({ pods: '2' }, ofClass('NotIn')),
+    ],
+  },
+  'rollout-deletes-unready-replicas': {
+    wrong: [
+      inParallel(readyIf(linked)),
+      inParallel(
+        readyIf(
+          `has() { redis-cli info | grep -q $1; }; has role:master || has master_link_status:up`,
+        ),
+      ),
+      inParallel({
+        ...readyIf(linked),
+        sentinel: undefined,
+        replicas: 6,
+        conf: ['cluster-enabled yes'],
+      }),
+      inParallel({
+        ...readyIf('redis-cli ping | grep -q PONG'),
+        conf: ['replica-serve-stale-data no'],
+      }),
+    ],
+    right: [
+      readyIf(linked),
+      inParallel(readyIf(linked), { updateStrategy: { type: 'OnDelete' } }),
+      inParallel({ replicas: 3, container: { readinessProbe: shell(linked) } }),
+      inParallel(readyIf('redis-cli ping | grep -q PONG')),
+      inParallel(readyIf(`test -f /run/redis/synced || ${linked}`)),
+      inParallel(
+        readyIf(`${linked} || redis-cli info | grep master_link_down_since_seconds:[0-9]`),
+      ),
     ],
   },
   'ordered-start-needs-master': {

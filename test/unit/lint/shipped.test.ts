@@ -73,6 +73,7 @@ const detected: Readonly<Record<string, readonly string[]>> = {
   'sentinel-quorum-of-all': ['quorum-needs-every-sentinel'],
   'sentinel-service-over-all': ['master-service-selects-replicas'],
   'sentinel-slow-hook': ['pause-without-handover'],
+  'sentinel-unready-without-master': ['rollout-deletes-unready-replicas'],
   'sentinel-without-password': ['sentinel-without-password'],
   'standalone-impatient-liveness': ['liveness-kills-slow'],
   'standalone-killed-on-slow-disk': ['liveness-kills-slow'],

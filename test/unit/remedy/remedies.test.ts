@@ -285,3 +285,32 @@ test("a failed check's remedy is written again from its id", () => {
   ]);
   expect(proposals[0]?.correction.migration).toBeDefined();
 });
+
+const needsLink: OwnParts = {
+  ...watched,
+  container: {
+    readinessProbe: runs('redis-cli info | grep -E "role:master|master_link_status:up"'),
+  },
+};
+const written = (id: string, parts: OwnParts) => {
+  const servers = factsOfServers({ objects: ownSetup('command', parts), selector: null });
+  const setup = { server: servers[0], servers, victimWorkloads: [], outageBudgetMs: null };
+  return remedies.find((one) => one.id === id).write(setup);
+};
+
+test('a probe that needs the master is corrected in place of a change to Parallel', () => {
+  const policyAfter = (parts: OwnParts) =>
+    serversOf(corrected(ownSetup('command', parts), written('parallel-start', parts)))[0].workload
+      .spec.podManagementPolicy;
+  expect(policyAfter(watched)).toBe('Parallel');
+  expect(policyAfter(needsLink)).toBeUndefined();
+  expect(written('parallel-start', needsLink).goals).toHaveLength(
+    written('ready-without-master', needsLink).goals.length,
+  );
+});
+
+test('the rollout of that probe needs a migration only with Parallel', () => {
+  const parallel = { ...needsLink, workload: { podManagementPolicy: 'Parallel' } };
+  expect(written('ready-without-master', parallel).migration.kind).toBe('pods-go-together');
+  expect(written('ready-without-master', needsLink).migration).toBeUndefined();
+});

@@ -41,7 +41,7 @@ test('a fault that hit every target has none missed', () => {
 });
 
 test.each([
-  [0, 'upgraded one by one'],
+  [0, 'upgraded, 2 at once'],
   [1, 'upgraded or removed'],
   [2, 'removed by a scale-in'],
 ])('an upgrade that removes %d of its two targets: they were %s', (count, words) => {

@@ -141,7 +141,7 @@ test('a refused upgrade is not reported as carried out', () => {
           return [event, { kind: 'rollout', atUs: event.atUs, faultId: 'f1', ...change, ...more }];
         }),
     });
-  expect(headline(upgraded(null))).toBe('Master redis-0 upgraded one by one');
+  expect(headline(upgraded(null))).toBe('Master redis-0 upgraded');
   const refused = upgraded('spec: Forbidden');
   expect(headline(refused)).toBe('The API server refused the upgrade');
   expect(answers(refused, null).slice(0, 3)).toMatchObject([

@@ -1,19 +1,20 @@
 import { workloadOf } from '../../../model/kube/pod.ts';
 import * as remedies from '../../../remedy/remedies.ts';
-import { deletionsInRollout } from '../../availability/rollout-deletions.ts';
+import { type Deletion, deletionsInRollout } from '../../availability/rollout-deletions.ts';
 import { inWorkload } from '../../fixes/advice.ts';
 import { type Cause, checksOfSentinels, checksOfService } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 import { writeChecks } from '../data/data-loss.ts';
 
-/** The replicas that answered without a link, were unready, and went while another pod was down. */
-function deletedReplicas({ fault, events = [] }: CauseContext) {
-  return (fault ? deletionsInRollout(fault, events) : []).filter(
-    ({ pod, before, podsDown }) =>
-      podsDown > 1 &&
-      pod.owner?.kind === 'StatefulSet' &&
-      !pod.ready &&
-      before.views.get(pod.uid)?.server?.replication.masterLink === 'down',
+/**
+ * The replicas that had lost their link, and went while an earlier pod was still down. A controller
+ * does that only to an unready pod, but so soon that the run seldom sees the pod unready first.
+ */
+function deletedReplicas({ fault, events = [], removedPods }: CauseContext): readonly Deletion[] {
+  if (!fault || removedPods.length > 0) return [];
+  return deletionsInRollout(fault, events).filter(
+    ({ pod, hadLostLink, podsDown }) =>
+      hadLostLink && podsDown > 1 && pod.owner?.kind === 'StatefulSet',
   );
 }
 
@@ -21,7 +22,7 @@ export const deletedWhileUnready = {
   id: 'rollout-deleted-unready-replicas',
   checks: [...writeChecks, 'data-kept', 'promotion', ...checksOfSentinels, ...checksOfService],
   shownBy:
-    'In a rollout, a replica without its link became unready, and was deleted while another pod was down',
+    'In a rollout, a replica lost its link, and was then deleted while another pod was still down',
   explanation:
     'The readiness probe fails on a replica whose master is away. With podManagementPolicy Parallel, the StatefulSet controller of Kubernetes 1.37 and later deletes every unready pod of a rollout at once',
   matches: (_, context) => {

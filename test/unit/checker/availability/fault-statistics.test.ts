@@ -137,9 +137,11 @@ describe('the statistics of failovers', () => {
           ?.red.count;
       expect(count([continuity])).toBe(1);
       expect(count([continuity, own])).toBe(1);
+      const earlier = { ...own, faultId: 'f1' };
+      expect(count([continuity, earlier])).toBe(2);
       // what came before it was lost and excused: then nothing shows which fault the failure belongs to
       const window = lossWindowAt({ fromUs: 54e6, toUs: 54e6 });
-      expect(count([continuity, own], [window])).toBe(2);
+      expect(count([continuity, earlier], [window])).toBe(1);
     });
     test('many deep drops of one fault do not hide a shallow one of the next', () => {
       const deep = Array.from({ length: 13 }, (_, value) => ({ second: 36 + value, value }));
@@ -154,13 +156,13 @@ describe('the statistics of failovers', () => {
       expect(count([twice, own], 55)).toBe(1);
       expect(count([twice, own], 40)).toBe(2);
       // it is not what a lost write is about
-      expect(count([continuity, own], 55)).toBe(2);
+      expect(count([continuity, own], 40)).toBe(1);
     });
-    test('a failure without a timestamp counts against one more failover', () => {
+    test('a failure without a timestamp counts against one failover, unless another has failed', () => {
       expect(failuresOf([continuity])).toEqual([1, 2]);
       const own = finding('f2', { id: 'promotion', verdict: 'fail' });
-      expect(failuresOf([ofRun('one-owner', 'fail'), own], [55])).toEqual([2, 2]);
-      expect(failuresOf([ofRun('data-kept', 'fail'), own])).toEqual([2, 2]);
+      expect(failuresOf([ofRun('one-owner', 'fail'), own], [55])).toEqual([1, 2]);
+      expect(failuresOf([ofRun('data-kept', 'fail'), own])).toEqual([1, 2]);
       expect(failuresOf([ofRun('data-kept', 'fail'), own, { ...own, faultId: 'f1' }])).toEqual([
         2, 2,
       ]);

@@ -126,6 +126,38 @@ test('a new template goes out from the highest ordinal, waiting for each pod to 
   expect(zero.metadata.deletionTimestamp).toBeDefined();
 });
 
+/** The pods that a rollout has deleted once these have turned unready. */
+function deletedInRollout(spec, unready = []) {
+  const { store, settle, pod, run, names } = fakeCluster();
+  const set = store.create(newStatefulSet(spec));
+  for (const name of ['s-0', 's-1', 's-2']) {
+    settle();
+    run(pod(name));
+  }
+  set.spec.template = template({ image: 'redis:8.1' });
+  store.changed(set);
+  settle();
+  for (const name of unready) run(pod(name), false);
+  settle();
+  return names().filter((name) => pod(name).metadata.deletionTimestamp);
+}
+
+const parallel = (rollingUpdate = {}) => ({
+  podManagementPolicy: 'Parallel',
+  updateStrategy: { rollingUpdate },
+});
+
+test.each([
+  ['Parallel deletes every unready pod', parallel(), ['s-0', 's-1'], ['s-0', 's-1', 's-2']],
+  ['Parallel spares a ready pod', parallel(), ['s-0'], ['s-0', 's-2']],
+  ['a partition spares an unready pod', parallel({ partition: 1 }), ['s-0'], ['s-2']],
+  ['OrderedReady waits', {}, ['s-0', 's-1'], ['s-2']],
+  ['maxUnavailable takes more pods', parallel({ maxUnavailable: 2 }), [], ['s-1', 's-2']],
+  ['a share is rounded down, but not to 0', parallel({ maxUnavailable: '10%' }), [], ['s-2']],
+])('in a rollout, %s', (_, spec, unready, deleted) => {
+  expect(deletedInRollout(spec, unready)).toEqual(deleted);
+});
+
 test('OnDelete leaves pods of the old template alone', () => {
   const { store, settle, pod, run } = fakeCluster();
   const spec = { replicas: 1, updateStrategy: { type: 'OnDelete' } };
