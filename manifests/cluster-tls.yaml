@@ -5,7 +5,8 @@
 #
 #   kubectl create secret generic redis-cluster-tls --from-file=ca.crt --from-file=tls.crt --from-file=tls.key
 #   kubectl apply -f cluster-tls.yaml
-#   kubectl exec redis-cluster-0 -- redis-cli --tls --cacert /tls/ca.crt --cert /tls/tls.crt --key /tls/tls.key \
+#   kubectl exec redis-cluster-0 -- sh -c 'redis-cli --tls --cacert /tls/ca.crt --cert /tls/tls.crt --key /tls/tls.key \
+#     $(redis-cli --help 2>&1 | grep -oe --no-verify-hostname) "$@"' sh \
 #     --cluster create --cluster-yes --cluster-replicas 1 \
 #     $(kubectl get pods -l app=redis-cluster -o jsonpath='{range .items[*]}{.status.podIP}:6379 {end}')
 #
@@ -92,7 +93,9 @@ data:
     #!/bin/sh
     # Usage: ping.sh [ANSWER]
     # Asks this pod's server by TLS. With ANSWER: whether it is that.
-    answer=$(redis-cli --tls --cacert /tls/ca.crt --cert /tls/tls.crt --key /tls/tls.key ping) || exit 1
+    # Since 8.12, redis-cli also wants the dialled address in the certificate. It gets the option
+    # that limits the check to the chain if its help lists it, because other releases refuse it.
+    answer=$(redis-cli --tls --cacert /tls/ca.crt --cert /tls/tls.crt --key /tls/tls.key $(redis-cli --help 2>&1 | grep -oe --no-verify-hostname) ping) || exit 1
     [ $# -eq 0 ] || [ "$answer" = "$1" ]
 ---
 apiVersion: v1

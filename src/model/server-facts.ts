@@ -30,7 +30,7 @@ export interface ServerFacts {
   /** The fields that exist, such as `container.env` and `pod.securityContext`. */
   readonly fields: readonly string[];
   readonly port: number;
-  /** The command-line client in the server's image, with the options for TLS. */
+  /** The command-line client in the server's image, with the options for TLS. It needs a shell. */
   readonly cli: string;
   /** Null if the server requires no password. */
   readonly password: PasswordFacts | null;

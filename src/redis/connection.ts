@@ -245,7 +245,7 @@ function openPlain(ends: SocketEnds, read: (bytes: Buffer) => void): Socket {
 }
 
 /**
- * Checks the certificate's chain but not its name, as redis-cli and the servers do, because pods
+ * Checks the certificate's chain but not its name, as the servers do by default, because pods
  * are reached by addresses that no certificate contains.
  */
 function openTls(

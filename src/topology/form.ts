@@ -3,10 +3,12 @@ import type { Address } from '../redis/address.ts';
 import { clusterTopology } from './cluster/cluster.ts';
 import {
   type Ask,
+  type Attempt,
   type FormOptions,
   type FormResult,
   formCluster,
   meetingPlace,
+  shownDefect,
 } from './cluster/form.ts';
 import type { WorldState } from './state.ts';
 import type { Topology } from './topology.ts';
@@ -23,6 +25,8 @@ export interface Former {
    */
   meetingPlace(pod: Address, server: ServerView, ask: Ask): Promise<Address>;
   form(options: FormOptions): Promise<FormResult>;
+  /** What the servers show of a defect after `form` has failed; null if the failure is ours. */
+  shownDefect(options: FormOptions, attempt: Attempt): Promise<string | null>;
 }
 
 const formers: ReadonlyMap<Topology, Former> = new Map([
@@ -33,6 +37,7 @@ const formers: ReadonlyMap<Topology, Former> = new Map([
         [...world.views.values()].some(({ server }) => (server?.nodes.length ?? 0) > 1),
       meetingPlace,
       form: formCluster,
+      shownDefect,
     },
   ],
 ]);

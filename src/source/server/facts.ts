@@ -14,6 +14,7 @@ import {
   type SettingFacts,
   secretSettings,
 } from '../../model/server-facts.ts';
+import { cliCall } from '../../redis/cli.ts';
 import { mayClearData, mayRestoreData } from './data-at-start.ts';
 import { likelyDataFolder, likelyLines, likelyNumber } from './likely.ts';
 import { addressRewrites, getsNoPassword, nodesConfOf } from './mistakes.ts';
@@ -215,15 +216,15 @@ function clientOf(server: Server): Pick<ServerFacts, 'port' | 'cli'> {
     const usual = server.kind === 'data' ? 6379 : 26_379;
     return { port: typeof plain === 'number' && plain > 0 ? plain : usual, cli: `${family}-cli` };
   }
-  const files = Object.entries(tlsOptions).flatMap(([option, name]) => {
+  const files = Object.entries(tlsOptions).map(([option, name]) => {
     // The server's own certificate may not be valid for a client.
     const ofProbe = probeWords(server.container).find(
       (_, at, all) => all[at - 1] === `--${option}`,
     );
     const path = plainWord(ofProbe) ?? plainWord(likelyLines(server, name).at(-1)?.words[0]);
-    return path === null ? [] : `--${option} ${path}`;
+    return [option, path];
   });
-  return { port: secure, cli: [`${family}-cli`, '--tls', ...files].join(' ') };
+  return { port: secure, cli: cliCall(`${family}-cli`, Object.fromEntries(files)) };
 }
 
 function settingsOf(server: Server): Readonly<Record<string, SettingFacts>> {

@@ -5,6 +5,7 @@ import type { Container } from '../../kube/resolved/pod.ts';
 import { portNumber } from '../../kube/service-ports.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
+import { chainOnly } from '../../redis/cli.ts';
 import { computed, podAddress } from './shell.ts';
 import { shells, traceHandler } from './trace.ts';
 
@@ -29,7 +30,9 @@ export function portsOfProbe(container: Container, field: string): readonly numb
       ? [Number(portNumber(container.origin.object, port))]
       : steps.flatMap(({ program, words, text }) => {
           const at = words.findIndex((word) => /^\S+-cli$/.test(word));
-          if (at >= 0) return localPort(words.slice(at + 1));
+          // The computed word of the probes that we write is no address.
+          const own = text.includes(chainOnly(words[at] ?? '')) ? words.indexOf(computed) : -1;
+          if (at >= 0) return localPort(words.filter((_, index) => index > at && index !== own));
           // A call within $( ) has no words.
           return text.includes('-cli') && !shells.test(program) ? Number.NaN : [];
         });

@@ -1,13 +1,17 @@
 import { reportedFailureKind } from '../../expectations/start-timeouts.ts';
+import { ExecDeadlineError } from '../../kube/client/exec.ts';
 import { formatMs } from '../../model/duration.ts';
 import { DeadlineError, UsageError } from '../../model/errors.ts';
 import type { SetupFailure } from '../../model/event/lifecycle.ts';
 import { quantity } from '../../model/text/quantity.ts';
-import type { ServerView } from '../../model/view.ts';
+import type { NodeView, ServerView } from '../../model/view.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { type Address, authorityOf, busOffset } from '../../redis/address.ts';
+import { type CliAccess, cliExec } from '../../redis/cli.ts';
+import { slotCount } from '../../redis/slot.ts';
 import { ownLine } from './owner.ts';
 import { type Located, spreadOrder } from './pairing.ts';
+import { sizeOf } from './slot-ranges.ts';
 
 /** A Redis pod that will join the cluster. */
 interface Member extends Located {
@@ -17,20 +21,12 @@ interface Member extends Located {
   readonly port: number;
 }
 
-export interface FormOptions {
+/** redis-cli runs in the first member's container. */
+export interface FormOptions extends CliAccess {
   readonly provider: Provider;
   readonly members: readonly Member[];
   /** The replicas of each master; without it, as many as leave three masters. */
   readonly replicas?: number | undefined;
-  /** The servers' password. It is passed through stdin and never as an argument. */
-  readonly password: string | null;
-  /** The ACL user that the password belongs to; null for the default user. */
-  readonly user: string | null;
-  /**
-   * The options with which redis-cli speaks TLS, with paths in the first member's container; empty
-   * without TLS.
-   */
-  readonly tls: readonly string[];
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
@@ -75,9 +71,8 @@ export async function meetingPlace(pod: Address, server: ServerView, ask: Ask): 
 
 /**
  * Forms the cluster as an administrator would: `redis-cli --cluster create IP:PORT…
- * --cluster-replicas N` in the first pod, with the members' addresses. A refusal is a result,
- * because the set-up is to blame, and not an error. So is a command that never ends, for example
- * because an announced address is unreachable.
+ * --cluster-replicas N` in the first pod, with the members' addresses. A command that fails or
+ * never ends is a result, and `shownDefect` tells whether the set-up is to blame.
  */
 export async function formCluster(options: FormOptions): Promise<FormResult> {
   const [first] = options.members;
@@ -88,21 +83,9 @@ export async function formCluster(options: FormOptions): Promise<FormResult> {
       failure: { kind: 'defect', symptoms: [{ kind: 'too-few-servers' }] },
     };
   }
-  // The shell reads the password from stdin into its environment, so that no process list shows it.
-  const password = options.password ?? '';
-  const script =
-    `${readAuth(password)}if [ -n "$REDISCLI_AUTH" ]; then export REDISCLI_AUTH; VALKEYCLI_AUTH=$REDISCLI_AUTH; export VALKEYCLI_AUTH; else unset REDISCLI_AUTH; fi; ` +
-    'cli=$(command -v redis-cli || command -v valkey-cli) || { echo "no redis-cli and no valkey-cli in this image" >&2; exit 127; }; ' +
-    'exec "$cli" "$@" </dev/null';
   const replicas = replicasPerMaster(options.members.length, options.replicas);
   const members = spreadOrder(options.members, replicas);
-  const argv = [
-    'sh',
-    '-c',
-    script,
-    'form',
-    ...(options.user === null ? [] : ['--user', options.user]),
-    ...options.tls,
+  const args = [
     '--cluster',
     'create',
     ...members.map(({ ip, port }) => authorityOf({ host: ip, port })),
@@ -111,13 +94,7 @@ export async function formCluster(options: FormOptions): Promise<FormResult> {
     '--cluster-yes',
   ];
   try {
-    const result = await options.provider.exec(
-      first.pod,
-      first.container,
-      argv,
-      { stdin: Buffer.from(`${password}\n`), stdinMayStayOpen: true, timeoutMs: options.timeoutMs },
-      options.signal,
-    );
+    const result = await runCli(options, first, args, options.timeoutMs);
     const output = `${result.stdout.toString('utf8')}\n${result.stderr.toString('utf8')}`.trim();
     return result.exitCode === 0
       ? { ok: true, detail: lastLines(output, 1) }
@@ -144,14 +121,68 @@ export async function formCluster(options: FormOptions): Promise<FormResult> {
   }
 }
 
+function runCli(options: FormOptions, from: Member, args: readonly string[], timeoutMs: number) {
+  const { provider, signal } = options;
+  const { argv, input } = cliExec(options, args);
+  return provider.exec(from.pod, from.container, argv, { ...input, timeoutMs }, signal);
+}
+
+/** The members' views before and after a command that did not form the cluster. */
+export interface Attempt {
+  readonly before: readonly NodeView[];
+  readonly after: readonly NodeView[];
+  readonly failure: SetupFailure;
+}
+
 /**
- * Shell commands that read a password from stdin, line by line, because an exec may not be able to close it. A password
- * with a newline at its end is common: `echo secret | base64` puts one into the Secret.
+ * What the servers show of a defect that explains the failed command. Null if they show none, so
+ * that the command itself is at fault.
  */
-function readAuth(password: string): string {
-  const extraLines = password.split('\n').length - 1;
-  const line = "IFS= read -r more; REDISCLI_AUTH=$REDISCLI_AUTH'\n'$more; ";
-  return `IFS= read -r REDISCLI_AUTH; ${line.repeat(extraLines)}`;
+export async function shownDefect(options: FormOptions, attempt: Attempt): Promise<string | null> {
+  const { before, after, failure } = attempt;
+  const hasSlots = ({ server }: NodeView) => server?.nodes.some(({ slots }) => slots.length > 0);
+  const silent = after.find(({ status }) => status === 'unreachable' || status === 'loading');
+  if (silent) return `${silent.pod} does not answer (${silent.error ?? silent.status})`;
+  // A node that has loaded keys claims their slots.
+  const used = before.find((view) => hasSlots(view) || (view.server?.nodes.length ?? 0) > 1);
+  if (used) return `${used.pod} had slots or peers already`;
+  const plain = before.find(({ server }) => server?.clusterEnabled === false);
+  if (plain) return `${plain.pod} is not in cluster mode`;
+  // redis-cli assigns the slots, introduces the nodes, and from then on only waits for them.
+  const waitedFor = failure.kind === 'deadline' && after.some(hasSlots);
+  const [stray] = waitedFor ? after.flatMap((view) => whyNotJoined(view) ?? []) : [];
+  return stray ?? (await silentPeer(options));
+}
+
+function whyNotJoined({ pod, address, server }: NodeView): string | null {
+  const own = server && ownLine(server);
+  if (!server || !own) return null;
+  if (sizeOf(server.slots) < slotCount) return `${pod} has not learnt of all masters`;
+  const announced = authorityOf({ host: own.ip, port: own.port });
+  return own.ip === '' || announced === address ? null : `${pod} announces ${announced}`;
+}
+
+const pingTimeoutMs = 10_000;
+
+/** Silence counts only if the same client, with the same options, gets an answer from the first member. */
+async function silentPeer(options: FormOptions): Promise<string | null> {
+  const [first] = options.members;
+  if (!first) return null;
+  for (const member of options.members) {
+    const ping = ['-h', member.ip, '-p', String(member.port), 'ping'];
+    // A client that was killed or never started says nothing about the server.
+    const isSilent = await runCli(options, first, ping, pingTimeoutMs).then(
+      ({ exitCode, stdout }) => (exitCode > 1 ? null : !stdout.includes('PONG')),
+      (error: unknown) => {
+        if (error instanceof ExecDeadlineError) return error.hasStarted || null;
+        if (error instanceof DeadlineError) return true;
+        throw error;
+      },
+    );
+    if (isSilent === false) continue;
+    return isSilent && member !== first ? `${member.pod} does not answer ${first.pod}` : null;
+  }
+  return null;
 }
 
 function lastLines(text: string, count: number): string {

@@ -6,6 +6,7 @@ import { findingKeys, settingProposals } from '../../../src/lint/proposals.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
 import { runProposals } from '../../../src/patch/run-proposals.ts';
+import { chainOnly } from '../../../src/redis/cli.ts';
 import { remedies } from '../../../src/remedy/catalogue.ts';
 import { directives } from '../../../src/remedy/directives.ts';
 import { serversOf } from '../../../src/source/server/server.ts';
@@ -219,12 +220,16 @@ test.each([
 
 test.each([
   [['bind 10.0.0.5'], '-h "$HOSTNAME"'],
-  [['port 0', 'tls-port 6379', 'tls-cert-file /server.crt'], '--tls --cert /client.crt'],
-])('a new probe reaches a server with %j', (conf, options) => {
+  [
+    ['port 0', 'tls-port 6379', 'tls-cert-file /server.crt'],
+    '--tls --cert /client.crt',
+    ` ${chainOnly('redis-cli')}`,
+  ],
+])('a new probe reaches a server with %j', (conf, options, added = '') => {
   const container = { livenessProbe: runs(`redis-cli ${options} ping | grep PONG`) };
   expect(
     serverAfter({ conf, container }, 'liveness-kills-loading')?.container.spec.startupProbe,
-  ).toMatchObject(runs(expect.stringContaining(`redis-cli ${options} ping`)));
+  ).toMatchObject(runs(expect.stringContaining(`redis-cli ${options}${added} ping`)));
 });
 
 test('the data does not go onto a claim that a sidecar writes to', () => {

@@ -37,7 +37,7 @@ test.each(['hunter2', 'hunter2\n', ' two\n\nlines \\n', ''])('%j', async (passwo
       ip: `10.0.0.${n}`,
       port: 6379,
     }));
-    const options = { members, password, user: null, tls: [], timeoutMs: 9000 };
+    const options = { members, password, user: null, tls: null, timeoutMs: 9000 };
     const signal = AbortSignal.timeout(60_000);
     const formed = await formCluster({
       ...options,

@@ -11,7 +11,7 @@ const formed = async (pods: number, end: Provider['exec'], replicas?: number) =>
     ip: `10.0.0.${index + 1}`,
     port: 6379,
   }));
-  const given = { members, replicas, password: null, user: null, tls: [], timeoutMs: 9000 };
+  const given = { members, replicas, password: null, user: null, tls: null, timeoutMs: 9000 };
   const provider = { exec: end } as unknown as FormOptions['provider'];
   return formCluster({ ...given, provider, signal: AbortSignal.timeout(60_000) });
 };

@@ -6,7 +6,7 @@ import { domainOf } from '../../../model/kube/placement.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
 import { waitFor } from '../../../platform/wait.ts';
 import { type Address, authorityOf } from '../../../redis/address.ts';
-import { cliTlsArguments, tlsFilesQuestion } from '../../../redis/cli-tls.ts';
+import { type CliTls, cliTlsOf, tlsFilesQuestion } from '../../../redis/cli.ts';
 import type { Former, FormResult } from '../../../topology/form.ts';
 import { livePods, podUidOf } from '../../../topology/state.ts';
 import { type ObservedContext, SetupBroken, type TopologyContext } from '../../context.ts';
@@ -21,6 +21,7 @@ const routingTimeoutMs = 10_000;
 /** How long a kubelet may take to report that a container has exited. */
 const exitReportMs = 3000;
 
+/** @throws InfrastructureError when our command fails, and the servers show no defect */
 export async function createCluster(context: TopologyContext, former: Former): Promise<FormResult> {
   const members = [...redisServers(context)].sort((a, b) =>
     a.pod.localeCompare(b.pod, 'en', { numeric: true }),
@@ -28,7 +29,9 @@ export async function createCluster(context: TopologyContext, former: Former): P
   const meetAddress = await meetAddressOf(context, former, members[0]);
   const layout = await readLayout(context);
   const before = livePods(context.recorder.world);
-  const formed = former.form({
+  const views = () => members.flatMap(({ uid }) => context.recorder.world.views.get(uid) ?? []);
+  const viewsBefore = views();
+  const options = {
     provider: context.provider,
     members: members.map(({ pod, uid, container, ip, port }, index) => {
       const node = context.recorder.world.pods.get(podUidOf(uid))?.pod.nodeName ?? null;
@@ -37,19 +40,32 @@ export async function createCluster(context: TopologyContext, former: Former): P
       return { pod, container, ip: address.host, port: address.port, node, zone };
     }),
     replicas: context.plan.setup.clusterReplicas,
-    tls: await tlsArguments(context, members[0]),
+    tls: await tlsOf(context, members[0]),
     password: context.setup.password,
     user: context.setup.user,
     timeoutMs: formedWithinMs(context.plan.assert, { podMs: 0 }),
     signal: context.signal,
-  });
-  const result = await formed.catch(async (error: unknown) => {
+  };
+  const result = await former.form(options).catch(async (error: unknown) => {
     if (error instanceof InfrastructureError) await throwIfServerExited(context, error);
     throw error;
   });
   const { failure } = result;
-  const exited = failure ? await awaitExit(context, members, before) : null;
-  if (!failure || exited === null) return result;
+  if (!failure) return result;
+  const exited = await awaitExit(context, members, before);
+  if (exited === null) {
+    // Too few pods are no failure of a command.
+    if (!failure.symptoms.some(({ kind }) => kind === 'unformed')) return result;
+    const shown = await former.shownDefect(options, {
+      before: viewsBefore,
+      after: views(),
+      failure,
+    });
+    if (shown !== null) return { ...result, detail: `${result.detail}; ${shown}` };
+    throw new InfrastructureError(
+      `the run's own redis-cli in ${members[0]?.pod} could not form the cluster, and no server shows a defect (${result.detail}); a Job in the manifests can form it instead`,
+    );
+  }
   const { pod, container } = exited;
   await recordLogs(context, pod);
   return {
@@ -109,14 +125,14 @@ async function meetAddressOf(
   });
 }
 
-/** The TLS options for redis-cli in the pod from which the cluster is formed; empty without TLS. */
-async function tlsArguments(
+/** For redis-cli in the pod from which the cluster is formed; null without TLS. */
+async function tlsOf(
   { observer, setup }: TopologyContext,
   server: RedisServer | undefined,
-): Promise<readonly string[]> {
-  if (!setup.tls || server === undefined) return [];
+): Promise<CliTls | null> {
+  if (!setup.tls || server === undefined) return null;
   const answer = await observer.ask(server.address, tlsFilesQuestion);
-  return cliTlsArguments(answer.ok ? answer.reply : null);
+  return cliTlsOf(answer.ok ? answer.reply : null);
 }
 
 /**

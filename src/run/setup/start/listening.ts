@@ -31,7 +31,8 @@ export async function listeningPorts(
       { timeoutMs: execTimeoutMs },
       signal,
     );
-    return parseListening(stdout.toString('utf8'));
+    // Some runtimes report a missing program as the command's own result. Without IPv6, cat exits with 1.
+    return stdout.includes('local_address') ? parseListening(stdout.toString('utf8')) : null;
   } catch (error) {
     if (error instanceof InfrastructureError) return null;
     throw error;

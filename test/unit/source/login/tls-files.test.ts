@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { certificateSource, keyPairSource } from '../../../../src/plan/codec/tls.ts';
 import { issueServingCertificate } from '../../../../src/platform/certificates.ts';
-import { cliTlsArguments } from '../../../../src/redis/cli-tls.ts';
 import { tlsFilesOf, withTls } from '../../../../src/source/login/tls-files.ts';
 
 /** The TLS files are read or reported as missing, and reach our pods only through a Secret. */
@@ -81,20 +80,4 @@ test.each([
 ])('%s is refused', async (text, words) => {
   const wrong = certificateSource().fromText(text) ?? null;
   await expect(tlsFilesOf({ tls: wrong }, [secret])).rejects.toThrow(words);
-});
-
-describe('redis-cli in a server’s container', () => {
-  const files = ['tls-cert-file', '/t/crt', 'tls-key-file', '/t/key', 'tls-ca-cert-file', '/t/ca'];
-  test('uses the server’s certificate files', () => {
-    expect(cliTlsArguments(files).join(' ')).toBe(
-      '--tls --cacert /t/ca --cert /t/crt --key /t/key',
-    );
-  });
-  test('prefers the server’s client certificate files', () => {
-    const both = ['tls-client-cert-file', '/t/c', 'tls-client-key-file', '/t/k', ...files];
-    expect(cliTlsArguments(both).join(' ')).toContain('--cert /t/c --key /t/k');
-  });
-  test('skips verification when no CA is configured', () => {
-    expect(cliTlsArguments(null)).toEqual(['--tls', '--insecure']);
-  });
 });

@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../../src/checker/evaluate.ts';
+import { ExecDeadlineError } from '../../../../../src/kube/client/exec.ts';
+import { DeadlineError } from '../../../../../src/model/errors.ts';
 import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import type { PodState } from '../../../../../src/model/kube/pod.ts';
 import type { SetupPlan } from '../../../../../src/model/plan.ts';
@@ -22,6 +24,11 @@ const alone: ViewChange = (_pod, _ms, server) => ({
   nodes: server.nodes
     .filter(({ flags }) => flags.includes('myself'))
     .map((own) => ({ ...own, ip: '', flags: ['myself', 'master'], masterId: null, slots: [] })),
+});
+const ended = (exitCode: number, output: string) => ({
+  exitCode,
+  stdout: Buffer.from(output),
+  stderr: Buffer.from(''),
 });
 const resource = { kind: 'RedisCluster', name: 'cache' };
 const statefulSet = { kind: 'StatefulSet', name: 'redis' };
@@ -135,7 +142,7 @@ test('the tool forms at once a cluster that nothing else can form', async () => 
 
 describe('redis-cli is killed while it creates the cluster', () => {
   /** The status of the first pod changes a second after the kill. */
-  const formedFinding = async (name: string, change: object) => {
+  const formedFinding = async (name: string, change: object, errorName = 'SetupBroken') => {
     const { stage, judged } = unformed(statefulSet, [workload(false)]);
     const pod = { ...podState(0, ipOf(0)), owner: statefulSet };
     const containers = [...pod.containers, { ...pod.containers[0], name: 'exporter' }];
@@ -149,12 +156,8 @@ describe('redis-cli is killed while it creates the cluster', () => {
         report(containers.map((one) => (one.name === name ? { ...one, ...change } : one)));
     };
     stage.provider.logs = async () => '';
-    stage.provider.exec = async () => ({
-      exitCode: 137,
-      stdout: Buffer.from(''),
-      stderr: Buffer.from(''),
-    });
-    await expect(form(stage)).rejects.toMatchObject({ name: 'SetupBroken' });
+    stage.provider.exec = async () => ended(137, '');
+    await expect(form(stage)).rejects.toMatchObject({ name: errorName });
     return judged().findings[0];
   };
   const restarted = { restarts: 1, lastExit: { reason: 'Completed', exitCode: 0 } };
@@ -169,10 +172,107 @@ describe('redis-cli is killed while it creates the cluster', () => {
     });
   });
 
-  test("a sidecar's exit is no cause", async () => {
-    const found = await formedFinding('exporter', restarted);
-    expect(found.observed).toContain('did not succeed: --cluster create exited 137');
+  test("a sidecar's exit is no defect", async () => {
+    const found = await formedFinding('exporter', restarted, 'InfrastructureError');
     expect(found.cause?.id).not.toBe('container-exits-cleanly');
+  });
+});
+
+describe('when our command fails', () => {
+  type End = () => ReturnType<typeof ended>;
+  interface Told {
+    readonly create: End;
+    /** How a PING to the pod with this index ends; left out: PONG. */
+    readonly pings?: Readonly<Record<number, End>>;
+    /** The view of redis-1 before the command, and the views of all after it. */
+    readonly before?: ViewChange;
+    readonly after?: ViewChange;
+    readonly silent?: boolean;
+  }
+  const mismatch = () => ended(1, 'Could not negotiate a TLS connection: IP address mismatch');
+  const refused = () => ended(1, 'Connection refused');
+  const hangs = () => {
+    throw new DeadlineError('it', 9000, 'Waiting for the cluster to join');
+  };
+  const neverStarts = () => {
+    const request = { pod: 'redis-0', container: 'redis', argv: ['sh'], timeoutMs: 9000 };
+    throw new ExecDeadlineError(request, false, 'killed');
+  };
+  const ownLine =
+    (change: object): ViewChange =>
+    (...view) => {
+      const server = alone(...view);
+      return { ...server, nodes: server.nodes.map((own) => ({ ...own, ...change })) };
+    };
+  const withSlots = ownLine({ slots: ['0-5460'] });
+  const joined: ViewChange = (_pod, _ms, server) => server;
+  const announcing: ViewChange = (_pod, _ms, server) => ({
+    ...server,
+    nodes: server.nodes.map((node) => ({ ...node, ip: '10.9.9.9' })),
+  });
+
+  async function attempt({ create, pings = {}, before, after, silent }: Told) {
+    const { stage, judged } = unformed(statefulSet, [workload(false)], { wish: 'tool' });
+    const { record } = stage.recorder;
+    if (before) record(viewEvent(1, 0, now, before));
+    stage.provider.exec = async (_pod, _container, argv) => {
+      if (argv.at(-1) === 'ping') {
+        const index = six.findIndex((one) => argv.includes(ipOf(one)));
+        return pings[index]?.() ?? ended(0, 'PONG');
+      }
+      if (after) for (const index of six) record(viewEvent(index, 0, now, after));
+      const event = viewEvent(2, 0, now, alone);
+      const view = { ...event.view, status: 'unreachable', error: 'timeout', server: null };
+      if (silent) record({ ...event, view });
+      return create();
+    };
+    const error = await form(stage).catch((thrown) => thrown);
+    return { error, verdict: judged().verdict };
+  }
+
+  test.each<[string, Told]>([
+    [
+      'it gets no answer from any server',
+      { create: mismatch, pings: { 0: mismatch, 1: mismatch } },
+    ],
+    [
+      'the image has no client',
+      { create: () => ended(127, ''), pings: { 0: () => ended(127, '') } },
+    ],
+    ['all servers are new and answer it', { create: () => ended(1, 'Unrecognized option') }],
+    ['it is killed halfway', { create: () => ended(137, ''), after: withSlots }],
+    ['it hangs before it has assigned a slot', { create: hangs }],
+    ['it hangs although the nodes have joined', { create: hangs, after: joined }],
+    ['the PING to a peer is killed', { create: refused, pings: { 3: () => ended(137, '') } }],
+    ['the PING to a peer never starts', { create: refused, pings: { 3: neverStarts } }],
+    [
+      'only the PING to the first pod is killed',
+      { create: refused, pings: { 0: () => ended(137, ''), 3: refused } },
+    ],
+  ])('the error is ours if %s', async (_, told) => {
+    const { error, verdict } = await attempt(told);
+    expect(error).toMatchObject({
+      name: 'InfrastructureError',
+      message: expect.stringMatching(/own redis-cli in redis-0 .*\(--cluster create /),
+    });
+    expect(verdict).toBe('inconclusive');
+  });
+
+  test.each<[string, Told]>([
+    ['redis-2 does not answer (timeout)', { create: refused, silent: true }],
+    ['redis-1 had slots or peers already', { create: refused, before: withSlots }],
+    [
+      'redis-1 is not in cluster mode',
+      { create: refused, before: (...view) => ({ ...alone(...view), clusterEnabled: false }) },
+    ],
+    ['redis-0 has not learnt of all masters', { create: hangs, after: withSlots }],
+    ['redis-0 announces 10.9.9.9:6379', { create: hangs, after: announcing }],
+    ['redis-3 does not answer redis-0', { create: refused, pings: { 3: refused } }],
+    ['redis-4 does not answer redis-0', { create: hangs, pings: { 4: hangs } }],
+  ])('the set-up fails if %s', async (shown, told) => {
+    const { error, verdict } = await attempt(told);
+    expect(error).toMatchObject({ name: 'SetupBroken', message: expect.stringContaining(shown) });
+    expect(verdict).toBe('fail');
   });
 });
 

@@ -22,6 +22,8 @@ interface Told {
   readonly spoken?: boolean;
   /** What /proc/net/tcp holds; null: the image has no `cat`. */
   readonly listens?: string | null;
+  /** The runtime reports a missing `cat` with this exit code. */
+  readonly catExitCode?: number;
   /** How pod 1 answers, when not like pod 0. */
   readonly other?: NodeView['status'];
   readonly sentinels?: readonly NodeView['status'][];
@@ -110,8 +112,10 @@ function contextOf(told: Told): TopologyContext {
         told.listens === null
           ? Promise.reject(new InfrastructureError('no cat'))
           : Promise.resolve({
-              exitCode: 0,
-              stdout: Buffer.from(told.listens ?? ''),
+              exitCode: told.catExitCode ?? 0,
+              stdout: Buffer.from(
+                told.catExitCode ? '' : `  sl  local_address\n${told.listens ?? ''}`,
+              ),
               stderr: Buffer.alloc(0),
             }),
     },
@@ -173,7 +177,8 @@ describe('infrastructure errors', () => {
     const dropped = await why({ error: 'connect-timeout', listens: row(everywhere + at6379) });
     const refused = await why({ listens: row(everywhere + at6379) });
     const blind = await why({ listens: null });
-    for (const error of [dropped, refused, blind]) {
+    const unstarted = await why({ catExitCode: 127 });
+    for (const error of [dropped, refused, blind, unstarted]) {
       expect(error).toBeInstanceOf(InfrastructureError);
       expect(error.message).toContain('NetworkPolicy');
     }
