@@ -122,6 +122,7 @@ const onlyWarned = [
   'no-persistence',
   'sentinel-no-fence',
   'sentinel-plain-start',
+  'sentinel-unready-without-master',
   'standalone-impatient-liveness',
   'standalone-killed-on-slow-disk',
 ];

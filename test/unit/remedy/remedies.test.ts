@@ -297,8 +297,11 @@ const needsLink: OwnParts = {
     readinessProbe: runs('redis-cli info | grep -E "role:master|master_link_status:up"'),
   },
 };
-const written = (id: string, parts: OwnParts) => {
-  const servers = factsOfServers({ objects: ownSetup('command', parts), selector: null });
+const written = (id: string, parts: OwnParts, spec = {}) => {
+  const objects = ownSetup('command', parts).map((one) =>
+    one.kind === 'StatefulSet' ? { ...one, spec: { ...one.spec, ...spec } } : one,
+  );
+  const servers = factsOfServers({ objects, selector: null });
   const setup = { server: servers[0], servers, victimWorkloads: [], outageBudgetMs: null };
   return remedies.find((one) => one.id === id).write(setup);
 };
@@ -315,7 +318,9 @@ test('a probe that needs the master is corrected in place of a change to Paralle
 });
 
 test('the rollout of that probe needs a migration only with Parallel', () => {
-  const parallel = { ...needsLink, workload: { podManagementPolicy: 'Parallel' } };
-  expect(written('ready-without-master', parallel).migration.kind).toBe('pods-go-together');
+  const parallel = { podManagementPolicy: 'Parallel' };
+  expect(written('ready-without-master', needsLink, parallel).migration.kind).toBe(
+    'pods-go-together',
+  );
   expect(written('ready-without-master', needsLink).migration).toBeUndefined();
 });

@@ -16,7 +16,11 @@ const deleted = (index) => pod(index, { terminating: true, ready: false });
 const replaced = (index) => pod(index, { uid: `new-${index}` });
 const link = (index, masterLink) => ({
   kind: 'view',
-  view: { uid: `uid-${index}`, server: { replication: { masterLink } } },
+  view: {
+    uid: `uid-${index}`,
+    address: `${ipOf(index)}:6379`,
+    server: { replication: { masterLink } },
+  },
 });
 /** Ends a list of pods. */
 const later = { kind: 'note', text: '' };
@@ -63,7 +67,7 @@ test.each([
   ['restarted one by one', oneByOne],
   // One list shows both changes.
   ['restarted one by one', [deleted(2), later, deleted(1), replaced(2)]],
-  ['restarted', []],
+  ['restarted', [deleted(2)]],
 ])('a rollout is described from its deletions: %s', (text, bodies) => {
   expect(described(bodies)).toBe(text);
 });
