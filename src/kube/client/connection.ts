@@ -117,6 +117,12 @@ export async function connectKube(
     return loaded.config;
   }
 
+  /** Lets the requests in flight finish on their connection. The next request opens a new one. */
+  function retirePool(): void {
+    pool?.dispatcher.close().catch(() => {});
+    pool = null;
+  }
+
   async function logIn(signal: AbortSignal): Promise<JsonMap> {
     signal.throwIfAborted();
     closing.signal.throwIfAborted();
@@ -144,15 +150,17 @@ export async function connectKube(
     signal: AbortSignal,
   ): Promise<string> {
     const deadline = AbortSignal.timeout(spec.timeoutMs ?? requestTimeoutMs);
-    const ended = AbortSignal.any([signal, deadline]);
+    const ended = AbortSignal.any([signal, deadline, closing.signal]);
+    let used: typeof pool = null;
     const url = new URL(server + spec.path);
     for (const [name, value] of Object.entries(spec.query ?? {})) url.searchParams.set(name, value);
     try {
       const auth = await beforeAbort(authenticate(config, resolved), ended);
       if (pool?.config !== config) {
-        pool?.dispatcher.close().catch(() => {}); // lets its requests finish
+        retirePool();
         pool = { config, dispatcher: auth.dispatcher ?? new Agent() };
       }
+      used = pool;
       const answer = await request(url, {
         method: spec.method,
         headers: {
@@ -172,6 +180,8 @@ export async function connectKube(
       const retryAfterMs = Number(answer.headers['retry-after']) * 1000 || 0;
       throw Object.assign(apiError(spec.what, answer.statusCode, text), { retryAfterMs });
     } catch (error) {
+      // HTTP/2 keeps a connection that was dropped silently. The caller's signal may be a deadline too.
+      if (ended.aborted && used === pool) retirePool();
       if (signal.aborted) throw signal.reason;
       if (error instanceof InfrastructureError) throw error;
       throw new KubeNetworkError(spec.what, server, deadline.aborted ? deadline.reason : error);
