@@ -13,6 +13,8 @@ export interface HelmResult {
   readonly error: string | null;
   /** The message with the values that it quotes. It serves decisions, and is never shown. */
   readonly rawError?: string;
+  /** The charts whose schemas were not checked, because Helm refuses their references. */
+  readonly skippedSchemas?: readonly string[];
 }
 
 /** @throws InfrastructureError when it does not end in time */

@@ -11,7 +11,12 @@ import { withoutRepeatedVariables } from '../repeated-variables.ts';
 import { chartPath, type FetchedChart } from './chart-source.ts';
 import { type ChartValues, givenValues, suggestsSecret, valueArguments } from './chart-values.ts';
 import { type Helm, type HelmResult, runHelm, withoutCluster } from './helm-program.ts';
-import { schemaFlags } from './schema-references.ts';
+import {
+  refusedSchemas,
+  schemaFlags,
+  skipSchemasFlag,
+  withoutRefusedSchemas,
+} from './schema-references.ts';
 
 /** Helm, bound to one namespace of one cluster. */
 export interface ClusterHelm extends Helm {
@@ -161,20 +166,27 @@ export interface Release {
   };
 }
 
-/** Runs `helm COMMAND RELEASE CHART` with the values. Its message repeats none of them. */
+/**
+ * Runs `helm COMMAND RELEASE CHART` with the values, and without the schemas that Helm refuses to
+ * load. Its message repeats none of the values.
+ */
 export async function runOnChart(
   helm: Helm,
   command: string,
-  { name, chart, values }: Release,
+  { name, chart, values }: Pick<Release, 'name' | 'chart' | 'values'>,
   flags: readonly string[],
 ): Promise<HelmResult> {
   await using folder = privateFolder();
   const path = await chartPath(chart, folder.path);
-  const { stdout, error } = await runHelm(helm, [
+  const args = [
     ...[command, name, path, ...flags, ...(await schemaFlags(path))],
     ...(await valueArguments(values, folder.path)),
-  ]);
-  if (error === null) return { stdout, error };
+  ];
+  const checked = await runHelm(helm, args);
+  const skippedSchemas = refusedSchemas(checked.error ?? '');
+  const { stdout, error } =
+    skippedSchemas.length === 0 ? checked : await runHelm(helm, [...args, skipSchemasFlag]);
+  if (error === null) return { stdout, error, skippedSchemas };
   const defaults = typeof chart.content === 'string' ? [join(chart.content, 'values.yaml')] : [];
   const all = { ...values, values: [...defaults, ...(values.values ?? [])] };
   // A chart's own message names its choices, so a plain word or a short value stays.
@@ -183,5 +195,6 @@ export async function runOnChart(
   const lines = (await givenValues(all)).flatMap(({ key, value }) =>
     value.split('\n').filter((line) => !isPlain(key, line) && !/^(true|false)$/.test(line)),
   );
-  return { stdout, error: withoutInputs(error, { values: lines }), rawError: error };
+  const shown = withoutInputs(withoutRefusedSchemas(error), { values: lines });
+  return { stdout, error: shown, rawError: error };
 }

@@ -9,6 +9,12 @@ const builtInDraft =
   /^https?:\/\/json-schema\.org\/(draft-0[467]\/|draft\/(2019-09|2020-12)\/)?schema#?$/;
 const maxSubchartDepth = 8;
 
+/** Helm lists each chart whose schema failed, and puts nothing between this entry and the next. */
+const refusedReference =
+  /(?<chart>\S+): failing loading "(?<url>[^"]+)": external schema \$ref resolution is not supported: \k<url>/g;
+
+export const skipSchemasFlag = '--skip-schema-validation';
+
 const confinement = new AsyncLocalStorage<true>();
 
 /** No Helm that `work` starts follows a schema's references. Such a schema is not checked. */
@@ -23,7 +29,22 @@ export function areSchemasConfined(): boolean {
 /** The flags for a Helm that renders this folder or archive. What cannot be read is not trusted. */
 export async function schemaFlags(chart: string): Promise<string[]> {
   const isSkipped = areSchemasConfined() && (await chartRefers(chart, 0).catch(() => true));
-  return isSkipped ? ['--skip-schema-validation'] : [];
+  return isSkipped ? [skipSchemasFlag] : [];
+}
+
+/**
+ * The charts whose schemas Helm did not load, because they refer to another file or a URL.
+ * @returns none if it has another complaint too, so the values have passed every other schema
+ */
+export function refusedSchemas(error: string): string[] {
+  const list = /^(?:[A-Z ]+: )?values don't meet [^:]*chart\(s\): (.*)/.exec(error)?.[1] ?? '';
+  if (list.replaceAll(refusedReference, '').trim() !== '') return [];
+  return [...new Set([...list.matchAll(refusedReference)].map(([, chart = '']) => chart))];
+}
+
+/** Helm's other complaints, which are all that the user has to correct. */
+export function withoutRefusedSchemas(error: string): string {
+  return error.replaceAll(refusedReference, '$<chart>: not checked; ');
 }
 
 async function chartRefers(path: string, depth: number): Promise<boolean> {

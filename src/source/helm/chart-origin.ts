@@ -1,9 +1,8 @@
 import { join } from 'node:path';
 import { byHooks } from '../../kube/helm/chart-hooks.ts';
-import { chartPath } from '../../kube/helm/chart-source.ts';
-import { assignments, unescaped, valueArguments } from '../../kube/helm/chart-values.ts';
-import { type Helm, runHelm } from '../../kube/helm/helm-program.ts';
-import { schemaFlags } from '../../kube/helm/schema-references.ts';
+import { assignments, unescaped } from '../../kube/helm/chart-values.ts';
+import type { Helm } from '../../kube/helm/helm-program.ts';
+import { runOnChart } from '../../kube/helm/release.ts';
 import {
   type ChartOrigin,
   positionOf,
@@ -17,7 +16,6 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { parseYaml } from '../../model/yaml/document.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
-import { privateFolder } from '../../platform/private-folder.ts';
 import { parseValues } from '../gitops/values.ts';
 import { chartContent, defaultsIn } from './chart-content.ts';
 import { templateLineOf } from './template-line.ts';
@@ -118,11 +116,8 @@ async function renderChanged(
     );
   const set = [...(values.set ?? []), ...pairs(false)];
   const setString = [...(values.setString ?? []), ...pairs(true)];
-  await using folder = privateFolder();
-  const path = await chartPath(chart, folder.path);
-  const valueFlags = await valueArguments({ ...values, set, setString }, folder.path);
-  const args = ['template', name, path, ...flags, ...valueFlags, ...(await schemaFlags(path))];
-  const { stdout, error } = await runHelm(helm, args);
+  const changed = { name, chart, values: { ...values, set, setString } };
+  const { stdout, error } = await runOnChart(helm, 'template', changed, flags);
   if (error !== null) return null;
   return unlessRefused(() => byHooks(parseManifests(stdout, name, 'lenient')).objects);
 }

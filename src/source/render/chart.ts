@@ -146,6 +146,11 @@ export async function renderChart(
     if (!(await isRemote(source))) await checkValuesText(join(given, 'values.yaml'));
     throw chartError('template', release, result.error);
   }
+  const skipped = (result.skippedSchemas ?? []).map(
+    (one) =>
+      `chart ${one} is rendered without its values.schema.json, because this Helm refuses the schema's reference to another file or a URL`,
+  );
+  release = { ...release, remarks: [...(release.remarks ?? []), ...skipped] };
   const templating = { helm, namespace: chart.namespace, flags };
   const rendered = { ...renderedChart(release, result.stdout), templating };
   await rememberChartOrigins(
