@@ -34,7 +34,7 @@ async function diagnoseEmbedded(signal: AbortSignal): Promise<Diagnosis> {
   const probe = await probeEmbedded(signal);
   const busybox = findProgram('busybox')
     ? 'busybox is installed'
-    : 'busybox is not installed, which matters only to pods that call nc, nslookup or ping (Debian: apt-get install busybox-static)';
+    : 'busybox is not installed, which matters only to the scripts of Alpine and busybox images (Debian: apt-get install busybox-static)';
   return probe.ok
     ? {
         provider: 'embedded',

@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { baseMounts } from '../../../../src/provider/embedded/agent/image/base-tools.ts';
 
 /** Goal: a script finds the shell and the programs of its image, not those of this machine. Method: the mounts alone. */
-const over = (base: 'busybox' | 'debian') =>
+const over = (base: 'busybox' | 'debian', shell: string | null = null) =>
   new Map(
-    baseMounts(base, '/root', '/nothing').map((line) => {
+    baseMounts(base, shell, '/root', '/nothing').map((line) => {
       const [source = '', target = ''] = line.split(' ');
       return [target, source] as const;
     }),
@@ -13,8 +13,9 @@ const over = (base: 'busybox' | 'debian') =>
 const [sh, bash] = ['sh', 'bash'].map((name) => realpathSync(`/usr/bin/${name}`));
 
 test.skipIf(sh === bash)(
-  'an image of Alpine has no bash, and a shell that knows what ash does',
+  "an image of Alpine has no bash, and BusyBox's shell or else the closest",
   () => {
+    expect(over('busybox', '/ash').get(`/root${sh}`)).toBe('/ash');
     const mounts = over('busybox');
     expect(mounts.get(`/root${sh}`)).toBe(bash);
     expect(mounts.get(`/root${bash}`)).toBe('/nothing');

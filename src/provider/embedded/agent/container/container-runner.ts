@@ -171,8 +171,10 @@ export class ContainerRunner {
       // Only a fault sends SIGKILL, and it waits for the restart.
       if (exitCode !== killedCode && this.#leavesOut(image, `exited with ${exitCode}`))
         return await this.#idle(startedAt);
-      if (exitCode > 0 && exitCode < 128)
+      if (exitCode > 0 && exitCode < 128) {
         image.inspect(this.#log?.tail ?? '', container.volumeMounts ?? []);
+        image.commandFailed([...(container.command ?? []), ...(container.args ?? [])]);
+      }
       this.#record.terminated(exitCode, startedAt, node.store.now());
       return exitCode;
     } catch (error) {
@@ -267,6 +269,7 @@ export class ContainerRunner {
       if (this.#instance !== instance) return;
       if (!outcome.ok) {
         if (this.#leavesOut(image, 'failed its postStart hook')) return;
+        image.commandFailed(hook.exec?.command);
         const message = `PostStartHook failed: ${outcome.message}`;
         recordEvent(node.store, pod, 'Warning', 'FailedPostStartHook', message);
         await this.#end(instance, AbortSignal.timeout(this.#graceMs(undefined)));
@@ -290,6 +293,7 @@ export class ContainerRunner {
       },
       onDead: (probe) => {
         if (this.#stopping.signal.aborted || this.#leavesOut(image, 'failed a probe')) return;
+        image.commandFailed(probe.exec?.command);
         this.#isProbeKill = true;
         this.#probes?.terminating();
         const graceMs = this.#graceMs(probe.terminationGracePeriodSeconds);

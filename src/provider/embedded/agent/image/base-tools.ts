@@ -10,7 +10,7 @@ const absent: Readonly<Record<ImageBase, readonly string[]>> = {
   debian: ['curl', 'envsubst', 'git', 'ip', 'jq', 'netstat', 'ss', 'vi', 'wget'],
 };
 
-/** Bash plays BusyBox's shell, but replaces itself with the last command unless `exit` follows. */
+/** Bash, and some releases of BusyBox, replace themselves with the last command unless `exit` follows. */
 export function withShellOfBase(
   base: ImageBase | null,
   argv: readonly string[],
@@ -23,12 +23,17 @@ export function withShellOfBase(
 
 /**
  * Mounts that make the host's /usr/bin look like the image's. A script that needs bash or curl then
- * fails in an image without them, as it does on a cluster. The shell of busybox knows `[[`,
- * `source` and `echo -e`, which Debian's does not, so bash under the name of sh comes closest.
+ * fails in an image without them, as it does on a cluster.
+ * @param shell BusyBox's; without it bash comes closest, because it knows `[[`, `source` and `echo -e`
  * @param root the container's root folder
  * @param nothing an empty file that cannot be executed
  */
-export function baseMounts(base: ImageBase, root: string, nothing: string): readonly string[] {
+export function baseMounts(
+  base: ImageBase,
+  shell: string | null,
+  root: string,
+  nothing: string,
+): readonly string[] {
   const place = (name: string) => {
     const path = join('/usr/bin', name);
     const real = existsSync(path) ? realpathSync(path) : null;
@@ -38,8 +43,9 @@ export function baseMounts(base: ImageBase, root: string, nothing: string): read
   const over = (target: string, source: string) =>
     `${fstabPath(source)} ${fstabPath(join(root, target))} none bind,ro 0 0`;
   const isOne = sh === bash; // a host without another shell
+  const ash = isOne ? null : (shell ?? bash);
   return [
-    ...(base === 'busybox' && sh && bash && !isOne ? [over(sh, bash)] : []),
+    ...(base === 'busybox' && sh && ash ? [over(sh, ash)] : []),
     ...absent[base].flatMap((name) => {
       const found = name === 'bash' && isOne ? null : place(name);
       return found === null ? [] : [over(found, nothing)];

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, openSync, realpathSync, writeFileSync } from 'node:fs';
 import { Socket } from 'node:net';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { mappedImageText } from '../../../../model/report.ts';
 import { runCommand } from '../container/command.ts';
@@ -8,6 +8,7 @@ import { folders, mountAll } from '../kubelet/node-files.ts';
 import { bitnamiFiles, missingInLog, needsImageText } from './bitnami.ts';
 import { featureMissingIn, lacksPipefail } from './build-features.ts';
 import { failurePipe, toolFailures } from './busybox.ts';
+import { missesSourcedFile, writeBusyboxShell } from './busybox-shell.ts';
 import { exporterFiles } from './exporter-stand-in.ts';
 import { type Account, accountsOf, type ImageFacts } from './image-facts.ts';
 import { type ImageBase, type Match, matchImage, whyUnknown } from './image-match.ts';
@@ -16,7 +17,7 @@ import { foldersNeededBy } from './package-root.ts';
 import { type Programs, programsFor } from './programs.ts';
 import { type Refusal, refusalInLog, refusalMessage } from './refusals.ts';
 import { initProcess, keepingOwner } from './stand-ins.ts';
-import type { Tools } from './tools.ts';
+import { findProgram, type Tools } from './tools.ts';
 import type { YoungerOptions } from './younger-options.ts';
 
 /** Local programs that replace a container image. */
@@ -45,6 +46,10 @@ export interface Image {
    */
   readonly younger: YoungerOptions | null;
   readonly base: ImageBase | null;
+  /** The program that becomes `sh`, if the image has BusyBox's shell and this machine has it too. */
+  readonly shell: string | null;
+  /** Takes a command that failed, and ends the run if it may be a script that the wrong shell ran. */
+  readonly commandFailed: (argv?: readonly string[]) => void;
   /** Its program is our own imitation, so how it ends says nothing about the set-up. */
   readonly isImitation?: boolean;
   /** Set for a server that is not, or may not be, of the image's version, or lacks its modules. */
@@ -107,7 +112,10 @@ export class ImageStore {
       binds.push(`${fstabPath(realpathSync(file))} ${target} none bind,ro 0 0`);
     }
     const { standIn, version, facts } = programs;
-    const description = `${reference} is the local ${version}`;
+    const base = baseOf(match);
+    const shell = base === 'busybox' ? writeBusyboxShell(findProgram('busybox'), own) : null;
+    const lacksShell = base === 'busybox' && shell === null;
+    const description = `${reference} is the local ${version}${lacksShell ? ", with Bash in place of BusyBox's shell" : ''}`;
     const refused = (refusal: Refusal | null) => {
       const message =
         standIn && refusal && refusalMessage(standIn, refusal, description, match.bitnami);
@@ -143,7 +151,16 @@ export class ImageStore {
       ...(match.bitnami && { files: bitnamiFiles }),
       ownFolders: match.program === null ? [] : foldersOf(match.program),
       younger: programs.younger,
-      base: baseOf(match),
+      base,
+      shell,
+      commandFailed: ([first = ''] = []) => {
+        // An entry point passes an option or a configuration on to the image's program.
+        const isProgram = /^$|^-|\.conf$/.test(first) || basename(first) in programs.files;
+        if (!lacksShell || isProgram) return;
+        this.#options.onToolFailure(
+          `a script failed in ${reference}, where Bash stands in for BusyBox's shell, so the set-up may not be at fault; install busybox (Debian: apt-get install busybox-static), or run with --provider kind`,
+        );
+      },
       ...(match.family === 'exporter' && { isImitation: true, files: exporterFiles }),
       ...(standIn && {
         standIn: {
@@ -165,6 +182,10 @@ export class ImageStore {
         if (lacksPipefail(log)) {
           this.#options.onToolFailure(
             `a script in ${reference} sets pipefail, which this machine's sh lacks and that of newer images has; run with --provider kind`,
+          );
+        } else if (shell !== null && missesSourcedFile(log)) {
+          this.#options.onToolFailure(
+            `a script in ${reference} sources a file by its bare name, which Alpine's sh also seeks in the working folder and this machine's does not; write ./NAME, or run with --provider kind`,
           );
         } else if (missing) missed(missing);
       },

@@ -106,7 +106,7 @@ export function layOutRoot(
   const mounts = [
     `${at('')} ${at('')} none ${plain} 0 0`,
     `/usr ${at('usr')} none rbind,ro 0 0`,
-    ...(image.base === null ? [] : baseMounts(image.base, root, nothingFile)),
+    ...(image.base === null ? [] : baseMounts(image.base, image.shell, root, nothingFile)),
     ...(hasVolume ? [`${fstabPath(data)} ${at('data')} none bind 0 0`] : []),
     ...backings
       .slice(1, existsSync('/usr/src') ? 3 : 2)
