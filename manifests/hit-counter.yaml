@@ -58,7 +58,7 @@ spec:
                     app: myapp
       containers:
         - name: hit-counter
-          image: node:24-slim
+          image: node:26-slim
           command: [node, /app/pod.cjs, hit-counter]
           env:
             - name: PORT

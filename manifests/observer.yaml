@@ -70,7 +70,7 @@ spec:
           operator: Exists
       containers:
         - name: observer
-          image: node:24-slim
+          image: node:26-slim
           command: [node, /app/pod.cjs, observer]
           env:
             - name: PORT

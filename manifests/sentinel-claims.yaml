@@ -476,7 +476,7 @@ spec:
             - name: data
               mountPath: /data
         - name: role-labeller
-          image: node:24-slim
+          image: node:26-slim
           command: [node, /app/pod.cjs, role-labeller]
           env: &own
             - name: REDIS_MASTER_NAME
@@ -508,7 +508,7 @@ spec:
               mountPath: /app
               readOnly: true
         - name: exporter
-          image: node:24-slim
+          image: node:26-slim
           command: [node, /app/pod.cjs, exporter]
           env: *own
           ports:

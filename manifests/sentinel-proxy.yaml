@@ -69,7 +69,7 @@ spec:
                     app: redis-proxy
       containers:
         - name: proxy
-          image: node:24-slim
+          image: node:26-slim
           command: [node, /app/pod.cjs, proxy]
           env:
             # All there are: two of three must agree, also when one is gone.

@@ -19,17 +19,26 @@ const root = resolve(fileURLToPath(import.meta.url), '../..');
 /** A ConfigMap holds 1 MiB, and `kubectl apply` keeps a copy in an annotation of 256 KiB. */
 export const podBundleLimitBytes = 200 * 1024;
 
-/** What each stub runs; the entries do their work when they are loaded. */
-const entries = [
-  { stub: 'action.cjs', run: 'runAction', source: 'src/main.ts' },
-  { stub: 'post.cjs', run: 'runPost', source: 'src/post.ts' },
-  { stub: 'cli.cjs', run: 'runCli', source: 'src/cli.ts' },
-  // A worker thread. A bundle of its own would repeat the checker.
-  { stub: 'judge.cjs', run: 'runJudge', source: 'src/run/fault/judge/thread-main.ts' },
-] as const;
-
 /** GitHub runs an Action on no later Node, and the Action shares its bundle with the command. */
 const actionNode = 24;
+/** The oldest Node of package.json. */
+const commandNode = 26;
+
+/** What each stub runs, and its oldest Node. The entries do their work when they are loaded. */
+const entries = [
+  { stub: 'action.cjs', run: 'runAction', source: 'src/main.ts', node: actionNode },
+  { stub: 'post.cjs', run: 'runPost', source: 'src/post.ts', node: actionNode },
+  { stub: 'cli.cjs', run: 'runCli', source: 'src/cli.ts', node: commandNode },
+  // A job or embedded's agent, which the Action also starts with its own Node.
+  { stub: 'child.cjs', run: 'runChild', source: 'src/cli.ts', node: actionNode },
+  // A worker thread. A bundle of its own would repeat the checker.
+  {
+    stub: 'judge.cjs',
+    run: 'runJudge',
+    source: 'src/run/fault/judge/thread-main.ts',
+    node: actionNode,
+  },
+] as const;
 
 const apiSource = 'src/api.ts';
 
@@ -122,8 +131,8 @@ export async function buildEntries(outDir: string): Promise<void> {
     entryPoints: ['src/stored/thread-main.ts'],
     outfile: join(outDir, 'thread.cjs'),
   });
-  for (const { stub, run } of entries) {
-    await writeFile(join(outDir, stub), stubText(run));
+  for (const { stub, run, node } of entries) {
+    await writeFile(join(outDir, stub), stubText(run, node));
     await chmod(join(outDir, stub), 0o755);
   }
 }
@@ -141,10 +150,10 @@ export async function buildApi(outDir: string): Promise<void> {
 }
 
 /** Plain old JavaScript: a Node of any age has to be able to read the remedy. */
-export function stubText(run: string): string {
+export function stubText(run: string, oldestNode: number): string {
   return `#!/usr/bin/env node
 'use strict';
-if (parseInt(process.versions.node, 10) >= ${actionNode}) {
+if (parseInt(process.versions.node, 10) >= ${oldestNode}) {
   require('./index.cjs').${run}();
 } else {
   console.error(

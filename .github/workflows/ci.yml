@@ -31,6 +31,11 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
+          node-version: 24
+      - name: Keep the Node of the Action for its test
+        run: echo "KINDLAB_RUNNER_NODE=$(command -v node)" >> "$GITHUB_ENV"
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
           node-version: 26
       - name: Install what the embedded provider needs
         run: |
@@ -45,7 +50,7 @@ jobs:
           chmod o+x "$HOME"
       - name: The tests, as root for the namespaces of the embedded provider
         run: >-
-          sudo env "PATH=$PATH" ${{ matrix.command }}
+          sudo env "PATH=$PATH" "KINDLAB_RUNNER_NODE=$KINDLAB_RUNNER_NODE" ${{ matrix.command }}
           --no-skip --may-skip test/integration/topologies/valkey.test.ts
   test-kind:
     strategy:

@@ -337,7 +337,7 @@ spec:
     spec:
       containers:
         - name: myapp
-          image: node:24
+          image: node:26
           command: [node, /src/app.cjs]
           env:
             - name: REDIS_HOST

@@ -449,7 +449,7 @@ spec:
             - name: own-sentinel
               mountPath: /run/redis
         - name: role-labeller
-          image: node:24-slim
+          image: node:26-slim
           command: [node, -e]
           args:
             - |
@@ -506,7 +506,7 @@ spec:
               mountPath: /app
               readOnly: true
         - name: exporter
-          image: node:24-slim
+          image: node:26-slim
           command: [node, /app/pod.cjs, exporter]
           env: *own
           ports:

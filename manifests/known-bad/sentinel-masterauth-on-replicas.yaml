@@ -451,7 +451,7 @@ spec:
             - name: own-sentinel
               mountPath: /run/redis
         - name: role-labeller
-          image: node:24-slim
+          image: node:26-slim
           command: [node, /app/pod.cjs, role-labeller]
           env: &own
             - name: REDIS_MASTER_NAME
@@ -483,7 +483,7 @@ spec:
               mountPath: /app
               readOnly: true
         - name: exporter
-          image: node:24-slim
+          image: node:26-slim
           command: [node, /app/pod.cjs, exporter]
           env: *own
           ports:

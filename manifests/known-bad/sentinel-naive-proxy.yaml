@@ -449,7 +449,7 @@ spec:
             - name: own-sentinel
               mountPath: /run/redis
         - name: role-labeller
-          image: node:24-slim
+          image: node:26-slim
           command: [node, /app/pod.cjs, role-labeller]
           env: &own
             - name: REDIS_MASTER_NAME
@@ -481,7 +481,7 @@ spec:
               mountPath: /app
               readOnly: true
         - name: exporter
-          image: node:24-slim
+          image: node:26-slim
           command: [node, /app/pod.cjs, exporter]
           env: *own
           ports:
@@ -578,7 +578,7 @@ spec:
     spec:
       containers:
         - name: proxy
-          image: node:24
+          image: node:26
           command: [node, /app/proxy.cjs]
           env:
             - name: REDIS_SERVERS

@@ -69,7 +69,7 @@ spec:
     spec:
       containers:
         - name: proxy
-          image: node:24
+          image: node:26
           command: [node, /app/proxy.cjs]
           env:
             - name: REDIS_SERVERS

@@ -7,7 +7,7 @@ import { withImages } from './pod-template.ts';
 import { isCustomResource } from './scope.ts';
 
 /** The image of our own pods. */
-export const ownImage = 'node:24-slim';
+export const ownImage = 'node:26-slim';
 /** The base of the Java clients' images. No manifest names it, so a mapping from it is always valid. */
 export const jreImage = 'eclipse-temurin:25-jre';
 

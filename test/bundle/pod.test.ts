@@ -86,7 +86,7 @@ describe('pod.cjs', () => {
 
 describe('the stubs', () => {
   it('are JavaScript that the oldest Node can read, and send it away with 3', () => {
-    const text = stubText('runCli');
+    const text = stubText('runCli', 26);
     expect(text).not.toMatch(/=>|const |let |`|\?\.|\bimport\b|async/);
     expect(text).toContain('process.exitCode = 3');
     expect(text).toContain('needs Node 26');

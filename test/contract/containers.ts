@@ -185,7 +185,7 @@ export function containerContract(bench: Workbench): void {
         containers: [
           {
             name: 'main',
-            image: 'node:24',
+            image: 'node:26',
             command: ['node', '-e', script],
             ports: [{ name: 'web', containerPort: 8080 }],
             readinessProbe: { periodSeconds: 1, failureThreshold: 1, ...readinessProbe },

@@ -19,7 +19,7 @@ export function indexedJobContract(bench: Workbench): void {
     const labels = bench.owns('indexed');
     const container = {
       name: 'main',
-      image: 'node:24',
+      image: 'node:26',
       command: ['node', '-e', server],
       readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1 },
     };

@@ -14,7 +14,7 @@ import {
 const whoami = `require('net').createServer(c=>c.on('error',()=>{}).end(require('os').hostname())).listen(7000);process.on('SIGTERM',()=>process.exit())`;
 const named = (port: number, name: string) => ({
   name: 'main',
-  image: 'node:24',
+  image: 'node:26',
   command: ['node', '-e', whoami.replace('7000', String(port))],
   ports: [{ name, containerPort: port }],
   readinessProbe: { tcpSocket: { port }, periodSeconds: 1 },

@@ -40,7 +40,7 @@ export function networkContract(bench: Workbench): void {
         containers: [
           {
             name: 'main',
-            image: 'node:24',
+            image: 'node:26',
             command: [
               'node',
               '-e',

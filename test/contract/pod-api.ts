@@ -87,7 +87,7 @@ export function podPath(bench: Workbench, pod: string): string {
 
 /** A container of the Node image that runs a script. */
 export function nodeContainer(script: string, more: object = {}): object {
-  return { name: 'main', image: 'node:24', command: ['node', '-e', script], ...more };
+  return { name: 'main', image: 'node:26', command: ['node', '-e', script], ...more };
 }
 
 /** Runs for ever, and ends on SIGTERM. */

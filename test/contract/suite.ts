@@ -22,7 +22,7 @@ import { Workbench } from './workbench.ts';
 
 /**
  * What every provider must do, written against Kubernetes itself: where an implementation differs
- * from a real cluster, it is wrong. Needs the images redis:8.0 and node:24 only; each test has names
+ * from a real cluster, it is wrong. Needs the images redis:8.0 and node:26 only; each test has names
  * of its own and takes them away again, so several run side by side.
  */
 export function providerContract(name: string, open: () => Promise<Provider>): void {

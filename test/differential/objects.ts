@@ -6,7 +6,7 @@ import type { KubeObject } from '../../src/model/kube/kube-object.ts';
 import { barePod, idle } from '../contract/workbench.ts';
 import type { DrawnContainer, DrawnPod, Trouble } from './draw.ts';
 
-const image = 'node:24';
+const image = 'node:26';
 export const openPort = 7000;
 /** Keeps a deleted pod in the API, with its exit codes. */
 export const finalizer = 'redis-k8s-chaos.dev/differential';

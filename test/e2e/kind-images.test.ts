@@ -27,7 +27,7 @@ describe.skipIf(lab.missing !== null)('images on kind', { tags: 'nightly' }, () 
     onTestFinished(() => cluster.close(), 120_000);
     const signal = AbortSignal.timeout(200_000);
     const command = ['node', '-e', readFileSync(script, 'utf8'), port];
-    const containers = [{ name: 'registry', image: 'node:24-slim', command }];
+    const containers = [{ name: 'registry', image: 'node:26-slim', command }];
     const spec = { hostNetwork: true, containers };
     const metadata = { name: 'registry' };
     await cluster.provider.apply([{ apiVersion: 'v1', kind: 'Pod', metadata, spec }], signal);

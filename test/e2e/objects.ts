@@ -50,7 +50,7 @@ export function webService(
             containers: [
               {
                 name: 'web',
-                image: 'node:24',
+                image: 'node:26',
                 command: ['node', '-e', script],
                 readinessProbe: { httpGet: { port: 5000 }, periodSeconds: 1 },
               },

@@ -104,7 +104,7 @@ export function podNetworkTests(
       containers: [
         {
           name: 'main',
-          image: 'node:24',
+          image: 'node:26',
           command: ['node', '-e', server],
           readinessProbe: { tcpSocket: { port: 5000 }, periodSeconds: 1 },
         },
@@ -140,7 +140,7 @@ export function podNetworkTests(
       listener,
       '--network',
       'kind',
-      'node:24',
+      'node:26',
       'node',
       '-e',
       server,

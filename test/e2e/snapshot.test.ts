@@ -42,7 +42,7 @@ function sentinelTemplate(): string {
     { name: 'REDISCLI_AUTH', value: '{{ .Values.password }}' },
   ];
   const script = "trap exit TERM; echo '{{ .Values.token }}' >/dev/null; sleep 9999 & wait";
-  const backup = { name: 'backup', image: 'node:24-slim', command: ['sh', '-c', script] };
+  const backup = { name: 'backup', image: 'node:26-slim', command: ['sh', '-c', script] };
   pod.containers = [{ ...server, env }, { ...sentinel, env }, backup];
   pod.volumes = pod.volumes.filter(({ name }: { name: string }) => name !== 'app');
   return manifestsOf(objects);

@@ -20,12 +20,15 @@ export interface StepOptions {
   /** Programs of the two steps. */
   readonly main: string;
   readonly post: string;
+  /** The Node that runs them; by default that of the tests. */
+  readonly node?: string;
   readonly inputs: Readonly<Record<string, string>>;
 }
 
 const commandFiles = ['GITHUB_OUTPUT', 'GITHUB_STATE', 'GITHUB_STEP_SUMMARY'] as const;
 
 export function openActionStep(options: StepOptions): ActionStep {
+  const { node = process.execPath } = options;
   const dir = mkdtempSync(join(tmpdir(), 'rkc-step-'));
   for (const name of commandFiles) writeFileSync(join(dir, name), '');
   const inputs = Object.entries(options.inputs).map(([name, value]) => [
@@ -45,12 +48,12 @@ export function openActionStep(options: StepOptions): ActionStep {
   const post = () => {
     const state = Object.entries(readCommandFile(text('GITHUB_STATE')));
     const saved = Object.fromEntries(state.map(([name, value]) => [`STATE_${name}`, value]));
-    return start(process.execPath, [options.post], { cwd: dir, env: { ...env, ...saved } }).ended;
+    return start(node, [options.post], { cwd: dir, env: { ...env, ...saved } }).ended;
   };
   return {
     dir,
     startMain() {
-      main = start(process.execPath, [options.main], { cwd: dir, env });
+      main = start(node, [options.main], { cwd: dir, env });
       return main;
     },
     post,

@@ -16,7 +16,7 @@ function template(name: string, command: Command, restartPolicy: string): object
   const secretKeyRef = { name: 'redis-sentinel-auth', key: 'password' };
   const container = {
     name: 'app',
-    image: 'node:24-slim',
+    image: 'node:26-slim',
     command: ['node', '/code/app.mjs', ...command],
     env: [
       { name: 'SENTINELS', value: sentinels.join(',') },

@@ -5,11 +5,11 @@ export const agentArgument = '__embedded-agent';
 
 /**
  * The arguments that make Node run the agent: with the sources, its own entry file; with the bundle,
- * the command beside it. The process's own script may be anybody's, as under the API.
+ * the stub beside it. The process's own script may be anybody's, as under the API.
  */
 export function agentCommand(): readonly string[] {
   const folder = import.meta.dirname;
   return import.meta.url.endsWith('.ts')
     ? [join(folder, 'agent', 'agent-main.ts')]
-    : [join(folder, 'cli.cjs'), agentArgument];
+    : [join(folder, 'child.cjs'), agentArgument];
 }

@@ -1,5 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ownImage } from '../../kube/images.ts';
 import { projectFolder } from '../../kube/shipped-files.ts';
 import { clientLibraries } from '../../model/client/catalogue.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
@@ -38,7 +39,7 @@ export async function packageNodeClient(
   const library = await packLibrary(npmName, version ?? clientLibraries[name].version, context);
   return requireConfigMapFit(name, {
     version: library.version,
-    image: 'node:24-slim',
+    image: ownImage,
     command: ['node', `${clientFolder}/server.cjs`],
     env: { NODE_PATH: clientFolder },
     files: { ...(await appFiles([name], '.cjs')), [`${npmName}.js`]: library.code },

@@ -6,6 +6,6 @@ export const jobArgument = '__job';
 /** The process's own script may be anybody's, as under the API, so this names the command. */
 export function jobCommand(): readonly string[] {
   const folder = import.meta.dirname;
-  const cli = import.meta.url.endsWith('.ts') ? ['..', '..', 'cli.ts'] : ['cli.cjs'];
+  const cli = import.meta.url.endsWith('.ts') ? ['..', '..', 'cli.ts'] : ['child.cjs'];
   return [join(folder, ...cli), jobArgument];
 }

@@ -25,7 +25,7 @@ function worker(name: string, { reconnects = false, complains = false }): string
       else if (${complains}) console.log('mail postponed');
     }, 500);`;
   const env = [{ name: 'REDIS_HOST', value: 'kv' }];
-  const containers = [{ name, image: 'node:24-slim', env, command: ['node', '-e', script] }];
+  const containers = [{ name, image: 'node:26-slim', env, command: ['node', '-e', script] }];
   const template = { metadata: { labels: { name } }, spec: { containers } };
   const spec = { selector: { matchLabels: { name } }, template };
   return stringify({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, spec });

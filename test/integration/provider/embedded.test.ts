@@ -61,7 +61,7 @@ const loadBalancer = (name: string): KubeObject => ({
   metadata: { name },
   spec: { type: 'LoadBalancer', selector: { app: name }, ports: [{ port: 80, targetPort: 7000 }] },
 });
-const node = (script: string) => ({ image: 'node:24', command: ['node', '-e', script] });
+const node = (script: string) => ({ image: 'node:26', command: ['node', '-e', script] });
 
 interface Status {
   readonly phase?: string;

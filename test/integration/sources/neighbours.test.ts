@@ -29,7 +29,7 @@ function workload(name: string, port: number, container: object): readonly objec
 
 const server = { command: ['redis-server', '--protected-mode', 'no'] };
 const relay = `net.createServer((client) => stream.pipeline(client, net.connect(6379, 'que' + 'ue'), client, () => {})).listen(6379)`;
-const proxy = workload('front', 6379, { image: 'node:24-slim', command: ['node', '-e', relay] });
+const proxy = workload('front', 6379, { image: 'node:26-slim', command: ['node', '-e', relay] });
 const watch = `printf 'sentinel resolve-hostnames yes\\nsentinel monitor m que%s 6379 1\\n' ue >/tmp/c; exec redis-sentinel /tmp/c`;
 const sentinel = workload('watch', 26_379, { command: ['sh', '-c', watch] });
 

@@ -429,7 +429,7 @@ function unrelated(design: Design): object {
   const secretKeyRef = { name: `${namesOf(design).name}-auth`, key: name };
   const isShared = design.hasSharedSecret && hasSecret(design);
   return app('archive', {
-    image: 'node:24-slim',
+    image: 'node:26-slim',
     command: ['sleep', '86400'],
     env: [{ name, ...(isShared ? { valueFrom: { secretKeyRef } } : { value: otherPassword }) }],
     ports: [{ name: 'sql', containerPort: 5432 }],

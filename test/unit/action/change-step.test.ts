@@ -207,7 +207,7 @@ test("lint's annotations follow the runs", async () => {
 
 test.each([
   ["the base's own image is gone", new ImageGoneError('redis:6.2', 'not found'), 'skipped'],
-  ['another image is gone', new ImageGoneError('node:24-slim', 'not found'), 'error'],
+  ['another image is gone', new ImageGoneError('node:26-slim', 'not found'), 'error'],
   ['the machine fails', new InfrastructureError('image redis:6.2 cannot be pulled'), 'error'],
 ])('the upgrade when %s', async (_, failure, expected) => {
   const before = { ...shop, 'deploy/redis.yaml': redis.replace('redis:7.0', 'redis:6.2') };

@@ -35,7 +35,7 @@ test('inputs become settings, lists one a line, times parsed', () => {
   const { source, planPath, failOnInconclusive } = given({
     plan: 'chaos.yaml',
     'node-image': 'kindest/node:v1.34.4',
-    images: 'redis=valkey/valkey:8.1\nnode:24=node:24-slim\n',
+    images: 'redis=valkey/valkey:8.1\nnode:26=node:26-slim\n',
     'outage-budget': '20s',
     'assert-only': 'false',
     seed: '42',
@@ -49,7 +49,7 @@ test('inputs become settings, lists one a line, times parsed', () => {
     nodeImage: 'kindest/node:v1.34.4',
     images: [
       { from: 'redis', to: 'valkey/valkey:8.1' },
-      { from: 'node:24', to: 'node:24-slim' },
+      { from: 'node:26', to: 'node:26-slim' },
     ],
     outageBudgetMs: 20_000,
     assertOnly: false,

@@ -32,7 +32,7 @@ function deployed(name: string, containers: object[], pod: object = {}, replicas
 }
 
 const client = (name: string, value: string) =>
-  deployed(name, [{ name: 'app', image: 'node:24', env: [{ name: 'REDIS_URL', value }] }]);
+  deployed(name, [{ name: 'app', image: 'node:26', env: [{ name: 'REDIS_URL', value }] }]);
 
 function taken(input: readonly KubeObject[], selector: string | null = null) {
   const snapshot = snapshotOf(input, selector);

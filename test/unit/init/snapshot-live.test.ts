@@ -96,7 +96,7 @@ test("only the Secrets that this Redis's routes name are read", () => {
     valueFrom: { secretKeyRef: { name: secret, key: 'value' } },
   });
   const app = (name: string, ...env: object[]) =>
-    workload(name, `image: node:24\nenv: ${JSON.stringify([from('STRIPE_KEY', 'pay'), ...env])}`);
+    workload(name, `image: node:26\nenv: ${JSON.stringify([from('STRIPE_KEY', 'pay'), ...env])}`);
   const apps = [
     app('parts', { name: 'REDIS_HOST', value: 'kv.shop' }, from('REDIS_PASSWORD', 'login')),
     app('inner', from('PW', 'word'), { name: 'REDIS_URL', value: 'redis://:$(PW)@kv.shop' }),

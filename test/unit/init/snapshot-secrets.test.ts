@@ -48,7 +48,7 @@ const server = (more: object = {}, volumes: object[] = []) =>
     volumes,
   );
 const client = (more: object = allOf('web')) =>
-  deployed('Deployment', 'web', { image: 'node:24', ...more });
+  deployed('Deployment', 'web', { image: 'node:26', ...more });
 const spelling = (password: string) =>
   client({ env: [{ name: 'REDIS_URL', value: `redis://:${encodeURIComponent(password)}@kv` }] });
 const auth = secret('auth', { password: 'Xk29@fLq0Zp' });

@@ -23,7 +23,7 @@ function deployed(kind: string, name: string, containers: object[], volumes: obj
 }
 
 const client = (values: Record<string, string>, name = 'web') =>
-  deployed('Deployment', name, [{ name: 'app', image: 'node:24', env: variables(values) }]);
+  deployed('Deployment', name, [{ name: 'app', image: 'node:26', env: variables(values) }]);
 
 /** One password in each place where a set-up may spell it out. */
 function spelling(password: string): KubeObject[] {
@@ -66,13 +66,13 @@ test.each([
 test.each(seeds)('no unknown value of a sidecar or a client is left, seed %i', (seed) => {
   const [ofSidecar, ofClient] = [unknownValues(seed), unknownValues(seed + 1000)];
   const bare = deployed('StatefulSet', 'kv', [
-    { name: 'backup', image: 'node:24', env: [], volumeMounts: [] },
+    { name: 'backup', image: 'node:26', env: [], volumeMounts: [] },
   ]);
   const [settings, files, withSidecar] = JSON.parse(JSON.stringify(ofSidecar.givenTo(bare)));
   withSidecar.spec.template.spec.containers.push({ name: 'redis', image: 'redis:8.0' });
   const app = {
     name: 'app',
-    image: 'node:24',
+    image: 'node:26',
     env: variables({ REDIS_HOST: 'kv' }),
     volumeMounts: [],
   };
@@ -375,7 +375,7 @@ test("keeps a client's route in a Secret whose other key an ExternalSecret fills
     deployed('StatefulSet', 'kv', [{ name: 'redis', image: 'redis:8.0' }]),
     ...parsed(service('kv')),
     deployed('Deployment', 'web', [
-      { name: 'app', image: 'node:24', envFrom: [{ secretRef: metadata }] },
+      { name: 'app', image: 'node:26', envFrom: [{ secretRef: metadata }] },
     ]),
     { apiVersion: 'v1', kind: 'Secret', metadata, stringData },
     { apiVersion: 'external-secrets.io/v1', kind: 'ExternalSecret', metadata, spec },

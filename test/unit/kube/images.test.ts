@@ -18,7 +18,7 @@ spec:
 apiVersion: v1
 kind: Pod
 metadata: {name: p}
-spec: {containers: [{name: c, image: 'node:24'}]}
+spec: {containers: [{name: c, image: 'node:26'}]}
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -38,7 +38,7 @@ describe('mapImages', () => {
       'busybox',
       'valkey/valkey:8.1',
       'valkey/valkey:8.1',
-      'node:24',
+      'node:26',
       'quay.io/a/redis:1',
     ]);
   });
@@ -62,12 +62,12 @@ describe('mapImages', () => {
 
   it('leaves the originals alone', () => {
     mapped('node', 'b:1');
-    expect(imagesOf(pod)).toEqual(['node:24']);
+    expect(imagesOf(pod)).toEqual(['node:26']);
   });
 
   it('refuses a pair that matches nothing, and names what there is', () => {
     expect(() => mapped('redis:6', 'x')).toThrow(
-      'image redis:6=x matches nothing; the manifests use busybox, docker.io/library/redis:7, node:24, quay.io/a/redis:1, redis:8.0',
+      'image redis:6=x matches nothing; the manifests use busybox, docker.io/library/redis:7, node:26, quay.io/a/redis:1, redis:8.0',
     );
   });
 
@@ -96,26 +96,26 @@ describe('the image of our own pods', () => {
 apiVersion: v1
 kind: Pod
 metadata: {name: ours}
-spec: {containers: [{name: c, image: 'node:24-slim', command: [node, /app/pod.cjs, observer]}]}
+spec: {containers: [{name: c, image: 'node:26-slim', command: [node, /app/pod.cjs, observer]}]}
 ---
 apiVersion: v1
 kind: Pod
 metadata: {name: theirs}
-spec: {containers: [{name: c, image: 'node:24-slim', command: [node, app.js]}]}
+spec: {containers: [{name: c, image: 'node:26-slim', command: [node, app.js]}]}
 `,
     'f.yaml',
   );
 
   it('does not follow a mapping from another tag', () => {
-    const pairs = [{ from: 'node:24', to: 'mirror.example/node:24' }];
+    const pairs = [{ from: 'node:26', to: 'mirror.example/node:26' }];
     expect(() => mapImages(slim, pairs)).toThrow('matches nothing');
   });
 
   it.each([
-    [[], 'node:24-slim'],
-    [['node:24=a:1'], 'node:24-slim'],
-    [['node=mirror.example/node'], 'mirror.example/node:24-slim'],
-    [['node=c:3', 'node:24=a:1', 'node:24-slim=b:2'], 'b:2'],
+    [[], 'node:26-slim'],
+    [['node:26=a:1'], 'node:26-slim'],
+    [['node=mirror.example/node'], 'mirror.example/node:26-slim'],
+    [['node=c:3', 'node:26=a:1', 'node:26-slim=b:2'], 'b:2'],
   ])('with %j is %s', (texts, image) => {
     const pairs = texts
       .map((text) => text.split('='))

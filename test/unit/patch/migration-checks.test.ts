@@ -117,7 +117,7 @@ describe('the hooks of a deployment', () => {
     const hook = `apiVersion: batch/v1
 kind: Job
 metadata: {name: schema, annotations: {argocd.argoproj.io/hook: PostSync}}
-spec: {template: {spec: {restartPolicy: Never, containers: [{name: app, image: 'node:24'}]}}}`;
+spec: {template: {spec: {restartPolicy: Never, containers: [{name: app, image: 'node:26'}]}}}`;
     const redis = singleServer({ config: ['appendonly yes'] });
     const { markdown, titles } = await stepsFor(
       { 'store/a.yaml': redis, 'store/b.yaml': hook },
@@ -148,7 +148,7 @@ spec: {targetNamespace: shop, chart: {spec: {chart: ./store, sourceRef: {kind: G
       'store/templates/hook.yaml': `apiVersion: batch/v1
 kind: Job
 metadata: {name: schema, annotations: {helm.sh/hook: ${event}}}
-spec: {template: {spec: {restartPolicy: Never, containers: [{name: app, image: 'node:24'}]}}}`,
+spec: {template: {spec: {restartPolicy: Never, containers: [{name: app, image: 'node:26'}]}}}`,
     };
     const { markdown } = await stepsFor(files, 'chart', 'release.yaml');
     expect(markdown.includes('does not: Job schema.')).toBe(runs);

@@ -36,7 +36,7 @@ spec:
     spec: {
       imagePullSecrets: [{ name: 'registry' }],
       tolerations: [{ key: 'node-role.kubernetes.io/control-plane' }, { key: 'pool' }],
-      containers: [{ image: 'node:24-slim' }],
+      containers: [{ image: 'node:26-slim' }],
     },
   });
   expect(patched(text, once)).toEqual(once);

@@ -165,7 +165,7 @@ test.each([
   ['arm64v8/redis:7.2-bookworm', 'redis'],
   ['docker.io/amd64/redis:8', 'redis'],
   ['public.ecr.aws/docker/library/redis:7.2', 'redis'],
-  ['harbor.example:443/hub/library/node:24', 'node'],
+  ['harbor.example:443/hub/library/node:26', 'node'],
   ['public.ecr.aws/valkey/valkey:8.1', 'valkey'],
   ['quay.io/oliver006/redis_exporter:v1.67.0', 'exporter'],
 ])('%s is the public image on another way', (reference, family) => {
@@ -185,7 +185,7 @@ test.each([
   ['redis:7.4', 1000, 0],
   ['bitnami/redis:7.4', 999, 0],
   ['busybox', 999, 0],
-  ['node:24', 1000, 1000],
+  ['node:26', 1000, 1000],
   ['/opt/bin/valkey-server', 999, 999],
 ])('in %s, user %i has the group %i', (reference, runAsUser, gid) => {
   const pod = podWith({ securityContext: { runAsUser } });

@@ -17,7 +17,7 @@ function waitThrough(status: object): Promise<void> {
 }
 const pullError = (message: string) => ({
   containerStatuses: [
-    { image: 'node:24-slim', state: { waiting: { reason: 'ErrImagePull', message } } },
+    { image: 'node:26-slim', state: { waiting: { reason: 'ErrImagePull', message } } },
   ],
 });
 
@@ -28,8 +28,8 @@ test('waits for a new node and for a retried pull', async () => {
 });
 
 test('gives up on an image that the registry does not have, and says how to map it', async () => {
-  await expect(waitThrough(pullError('node:24-slim: not found'))).rejects.toThrow(
-    /reaper cannot start: .*--image node:24-slim=/,
+  await expect(waitThrough(pullError('node:26-slim: not found'))).rejects.toThrow(
+    /reaper cannot start: .*--image node:26-slim=/,
   );
 });
 

@@ -19,7 +19,7 @@ const planOf = (text: string): Plan =>
 /** A machine without Java. */
 const pack: typeof packageClient = async ({ name, version }) => {
   if (name === 'lettuce' || name === 'jedis') throw new UsageError('it needs javac');
-  const image = name === 'redis-py' ? 'python:3' : 'node:24-slim';
+  const image = name === 'redis-py' ? 'python:3' : 'node:26-slim';
   const app = { image, command: ['run'], env: {}, files: {}, binaryFiles: {}, load: null };
   return { ...app, version: version ?? '1.0.0' };
 };

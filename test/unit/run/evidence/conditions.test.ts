@@ -25,8 +25,8 @@ test('images are those that ran, with their digest, or that a container waited f
     event('redis', 'redis-0', 'docker.io/library/redis:8', `docker.io/library/redis@${digest}`),
     event('other', 'proxy', 'proxy:missing'),
     event('app', 'app', 'shop:1', 'embedded://shop:1'),
-    event('observer', 'observer', 'node:24'),
-    event('other', 'rkc-reaper-x', 'node:24'),
+    event('observer', 'observer', 'node:26'),
+    event('other', 'rkc-reaper-x', 'node:26'),
   ];
   expect(imagesUnderTest(events, true)).toEqual(['proxy:missing', `redis:8@${digest}`]);
   expect(imagesUnderTest(events, false)).toContain('shop:1');

@@ -61,7 +61,7 @@ test('each is awaited before the next', async () => {
 
 test('a crashing operator fails the set-up, with its log', async () => {
   const state = { waiting: { reason: 'CrashLoopBackOff', message: 'back-off' } };
-  const container = { name: 'operator', image: 'node:24', restartCount: 4, ready: false, state };
+  const container = { name: 'operator', image: 'node:26', restartCount: 4, ready: false, state };
   const status = { phase: 'Running', containerStatuses: [container] };
   const { stage: context } = contextOf([
     { ...object('Pod', 'operator-x', status), spec: { nodeName: 'n' } },

@@ -163,7 +163,7 @@ test('the words of an operator do not decide the cause', () => {
 });
 
 test('--image must match in some step or in our own pods, not in each', async () => {
-  const images = ['example/maker', 'example/kv', 'node:24-slim'].map((from) => ({
+  const images = ['example/maker', 'example/kv', 'node:26-slim'].map((from) => ({
     from,
     to: 'local:1',
   }));

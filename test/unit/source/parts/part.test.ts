@@ -80,7 +80,7 @@ describe('the server’s port', () => {
 
 describe('when a workload shows a server by image or command', () => {
   test('a workload that only declares the port is a proxy', () => {
-    const proxy = pod({ image: 'node:24', command: ['node', '/app/proxy.js'], ...port });
+    const proxy = pod({ image: 'node:26', command: ['node', '/app/proxy.js'], ...port });
     expect(runsServer(proxy)).toBe(false);
     expect(partOf(proxy, null)).toBe('redis');
     expect(partOf(proxy, 'named')).toBe('other');

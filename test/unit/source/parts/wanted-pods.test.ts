@@ -138,7 +138,7 @@ describe('whether nothing can form the cluster', () => {
       [
         pod({}),
         ...(['app', 'observer'] as const).flatMap((part) =>
-          withPartLabel([pod({ image: 'node:24' })], part),
+          withPartLabel([pod({ image: 'node:26' })], part),
         ),
       ],
     ],

@@ -32,7 +32,7 @@ test.each([
   ['example/operator:1', 'auto', 'kind', 0],
   ['example/operator:1', 'kind', 'kind', 0],
   ['example/operator:1', 'embedded', 'embedded', 1],
-  ['node:24', 'auto', 'embedded', 0],
+  ['node:26', 'auto', 'embedded', 0],
 ] as const)(
   'the operator %s with %s runs on %s, with %i warnings',
   async (image, name, chosen, count) => {

@@ -282,7 +282,7 @@ function helpOf(cli: string): Promise<string> {
   });
 }
 
-/** The first line of `--version`, shortened: `Redis 7.0.15`, `Node v24.21.0`. */
+/** The first line of `--version`, shortened: `Redis 7.0.15`, `Node v26.1.0`. */
 function programVersion(file: string, argv0: string): Promise<string> {
   return new Promise((resolve) => {
     const child = spawn(file, [argv0 === 'haproxy' ? '-v' : '--version'], {

@@ -254,7 +254,7 @@ spec:
   selector: {matchLabels: {app: myapp}}
   template:
     metadata: {labels: {app: myapp}}
-    spec: {containers: [{name: app, image: 'node:24-slim', env: [{name: RKC_PAGE, value: ${page}}]}]}
+    spec: {containers: [{name: app, image: 'node:26-slim', env: [{name: RKC_PAGE, value: ${page}}]}]}
 ---
 apiVersion: v1
 kind: Service

@@ -44,7 +44,7 @@ test.each<ProviderName>(['kind', 'kubeconfig'])(
         securityContext: { runAsNonRoot: true },
         containers: [
           {
-            image: 'mirror.example/node:24-slim',
+            image: 'mirror.example/node:26-slim',
             command: ['node', '/app/pod.cjs', 'generator'],
             env: [{ name: 'PORT' }, { name: 'RKC_TOKEN' }, { name: 'RKC_RUN_ID' }],
           },

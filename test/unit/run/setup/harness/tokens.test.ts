@@ -23,7 +23,7 @@ const planText = `{workload: {clients: [ioredis]}, faults: {name: master-delete}
   probes: ["http://redis-cluster:6379", {image: k6, command: k6 version}]}`;
 
 const pack: typeof packageClient = async () => ({
-  image: 'node:24-slim',
+  image: 'node:26-slim',
   command: ['run'],
   env: {},
   files: {},

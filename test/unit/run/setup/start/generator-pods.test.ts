@@ -13,11 +13,11 @@ const pod = (index: number, phase: string, state: object, metadata: object = {})
     ...metadata,
     annotations: { 'batch.kubernetes.io/job-completion-index': String(index) },
   },
-  spec: { nodeName: 'node', containers: [{ name: 'generator', image: 'node:24-slim' }] },
+  spec: { nodeName: 'node', containers: [{ name: 'generator', image: 'node:26-slim' }] },
   status: {
     phase,
     conditions: [{ type: 'Ready', status: phase === 'Running' ? 'True' : 'False' }],
-    containerStatuses: [{ name: 'generator', image: 'node:24-slim', restartCount: 0, state }],
+    containerStatuses: [{ name: 'generator', image: 'node:26-slim', restartCount: 0, state }],
   },
 });
 const ready = (index: number, metadata = {}) => pod(index, 'Running', { running: {} }, metadata);
@@ -85,7 +85,7 @@ test.each([
     [],
   ],
   [
-    'image node:24-slim cannot be pulled',
+    'image node:26-slim cannot be pulled',
     [pod(1, 'Pending', { waiting: { reason: 'ErrImagePull', message: 'node: not found' } })],
     [],
   ],
