@@ -447,7 +447,7 @@ spec:
             - name: own-sentinel
               mountPath: /run/redis
         - name: role-labeller
-          image: node:24-slim
+          image: node:26-slim
           command: [node, /app/pod.cjs, role-labeller]
           env: &own
             - name: REDIS_MASTER_NAME
@@ -479,7 +479,7 @@ spec:
               mountPath: /app
               readOnly: true
         - name: exporter
-          image: node:24-slim
+          image: node:26-slim
           command: [node, /app/pod.cjs, exporter]
           env: *own
           ports:
