@@ -328,6 +328,7 @@ test.concurrent('sentinel-handover promotes a replica before its master exits, a
   expect(redChecks(report), stderr + stdout).toEqual([]);
   expect(exitCode, stderr + stdout).toBe(0);
   expect(finding(report, 'counter-continuity').verdict).toBe('pass');
-  const master = report.faults.find(({ target }) => target.role === 'master');
+  const master = report.faults.findLast(({ target }) => target.role === 'master');
+  expect([master?.name, master?.target.pod]).toEqual(['rolling-restart', 'redis-2']);
   expect(master?.timeline.promotedMs).toBeLessThan(master?.timeline.stoppedMs ?? 0);
 });
