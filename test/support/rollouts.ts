@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { openWorkspace, readReport, runForVerdict } from './run-tool.ts';
+import { runForVerdict } from './machine/run-for-verdict.ts';
+import { openWorkspace, readReport } from './run-tool.ts';
 
 const secret = ['--auth', 'secret:redis-sentinel-auth/password'];
 const knownBad = `${import.meta.dirname}/../../manifests/known-bad/sentinel-unready-without-master.yaml`;
