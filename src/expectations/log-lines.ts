@@ -4,7 +4,7 @@
  */
 import type { RepeatedLine } from '../model/event/diagnostics.ts';
 import { parseLogLine } from '../redis/log-line.ts';
-import { keepingClasses, withoutClasses } from './line-classes.ts';
+import { keepingClasses, type LineClass, lineClass, withoutClasses } from './line-classes.ts';
 
 type Hide = (line: string) => string;
 
@@ -16,6 +16,8 @@ const maxSyncLines = 4;
 /** What Redis logs as a warning at every start, before 7.2 or on any untuned host. */
 const startUpText =
   /^(?:oO0Oo|(?:Redis|Valkey) version=|Configuration loaded|Server initialized|Sentinel ID is|\+monitor |Warning: no config file|<lua> Unable to determine|WARNING:? (?:Memory overcommit|overcommit_memory|The TCP backlog|you have Transparent|Your system is configured|supervised|\w+ does not require authentication))/;
+/** What Redis 8.12 logs as a warning on any busy host (slowlog.c). */
+const busyHostText = /^(?:Event loop cycle|Slow command) off-CPU/;
 const errorText =
   /error|exception|fatal|panic|\balert\b|\bemerg\b|fail|unable|can't|cannot|could not|couldn't|denied|refused|invalid|no such|not found|timeout|timed out/i;
 /** These blocks begin with the reason, which a long report or a script's output may follow. */
@@ -111,6 +113,30 @@ export function syncLines(log: string, hide?: Hide): readonly string[] {
   return shortened(distinct(failures).slice(-maxSyncLines), hide);
 }
 
+/** Whether the server says that a command of its append-only file failed for want of rights (networking.c). */
+export const isDeniedReplay: LineClass = lineClass('denied-replay', /AOF-loading-client.*NOPERM/);
+
+/** The warnings of a server while it loaded its files. `loglevel warning` hides where that begins and ends. */
+export function loadLines(log: string, hide?: Hide): readonly string[] {
+  const from = log.lastIndexOf('Server initialized');
+  const to = log.lastIndexOf('Ready to accept connections');
+  const warnings =
+    from >= 0 && from < to
+      ? linesOf(log.slice(from, to)).filter((line) => parseLogLine(line) && !isRoutine(line))
+      : linesWith(log, 'AOF-loading-client');
+  return shortened(distinct(warnings).slice(-maxEarlierLines), hide);
+}
+
+/** A Sentinel's last refusal of a peer's certificate. It says so only once a minute for each peer. */
+export function identityLines(log: string, hide?: Hide): readonly string[] {
+  return shortened(linesWith(log, '-tls-identity-mismatch').slice(-1), hide);
+}
+
+/** Most logs lack the text, and are not split. */
+function linesWith(log: string, text: string): readonly string[] {
+  return log.includes(text) ? linesOf(log).filter((line) => line.includes(text)) : [];
+}
+
 const maxRepeatedErrors = 3;
 
 /** The error lines that recur apart from their numbers, the most frequent first, each as it came last. */
@@ -159,7 +185,8 @@ export function gistOf(line: string): string {
 
 function isRoutine(line: string): boolean {
   const parsed = parseLogLine(line);
-  return parsed !== null && (!parsed.isWarning || startUpText.test(parsed.text));
+  if (parsed === null) return false;
+  return !parsed.isWarning || startUpText.test(parsed.text) || busyHostText.test(parsed.text);
 }
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with the escape character

@@ -24,6 +24,7 @@ const patterns = {
   'unresolved-host': new RegExp(unresolvedHostText),
   'refused-host-name': /Can't resolve instance hostname/,
   'read-only-config': /Sentinel config file (\S+) is not writable/,
+  'read-only-folder': /Sentinel config dir (\S+) is not writable/,
   'duplicate-monitor': /Duplicate master name/,
   'empty-monitor': />>> 'sentinel monitor \S+ {2,}\d+ +\d+'/i,
   // server.c puts each value from the command line in double quotes.

@@ -6,6 +6,7 @@ import { repeatedErrorText } from '../diagnostics/repeated-errors.ts';
 import { fixOf, variantOf, withHardened } from '../fixes/fix.ts';
 import { isNoFix, noFix } from '../fixes/gate.ts';
 import { type Cause, symptomsOfKind } from './cause.ts';
+import { peerCertificateRefused, replayDenied } from './changed-defaults.ts';
 import type { CauseContext } from './context.ts';
 import { dataLossCauses, isOfLostData } from './data/data-loss.ts';
 import { diskCauses } from './data/disk.ts';
@@ -44,6 +45,8 @@ const entries = [
   policyBlocksJob,
   policyBlocksProxy,
   ...startCauses,
+  peerCertificateRefused,
+  replayDenied,
   ...restoreCauses,
   passwordChangedInRollout,
   ...orderedStartCauses,

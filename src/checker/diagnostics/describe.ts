@@ -7,6 +7,7 @@ import type {
   Diagnosis,
   FailedSync,
   ForeignAddress,
+  PodLines,
   RepeatedError,
 } from '../../model/verdict/diagnosis.ts';
 import type { Diagnostic, Finding } from '../../model/verdict/finding.ts';
@@ -27,7 +28,8 @@ export function withDiagnostics(
   diagnosis: Diagnosis,
   leading: readonly Diagnostic[] = [],
 ): Finding {
-  const { exits, blocked, syncs, errors, addresses, repeats = [] } = diagnosis;
+  const { exits, blocked, syncs, errors, addresses, repeats = [], refusedPeers = [] } = diagnosis;
+  const loads = finding.failsForLoss ? (diagnosis.loads ?? []) : [];
   // Every failover raises some error counts, so they say nothing about a doubt.
   const isUnserved = finding.verdict === 'fail' && checkTraits[finding.id].aboutService;
   const quoted = new Set([...exits, ...blocked].flatMap(({ lines }) => lines));
@@ -37,13 +39,17 @@ export function withDiagnostics(
   const waiting = (some: readonly BlockedStart[]) =>
     alike(some, (one) => [one.workload, one.container, one.state]).map(ofBlocked);
   const unsynced = (some: readonly FailedSync[]) => alike(some, ({ role }) => [role]).map(ofSyncs);
-  const shown = new Set([...quoted, ...syncs.flatMap(({ lines }) => lines)].map(gistOf));
+  const shown = new Set(
+    [...quoted, ...[...syncs, ...loads].flatMap(({ lines }) => lines)].map(gistOf),
+  );
   // Every failover makes the servers repeat errors for a while.
   const lasting = repeats.filter(
     (one) => (one.isOngoing || !isOfServer(one)) && !shown.has(gistOf(one.text)),
   );
   const diagnostics = [
     ...leading,
+    ...ofPods('load', 'logged this while it loaded its data', loads),
+    ...ofPods('blocked', "refuses a peer's certificate", refusedPeers),
     ...exited(exits.filter(isOfServer).toSorted((a, b) => exitRank(a) - exitRank(b))),
     ...unsynced(otherSyncs.filter(({ lines }) => syncRefusal(lines))),
     ...waiting(blocked.filter(isOfServer)),
@@ -150,6 +156,14 @@ function ofSyncs([{ pod, role, lines }, ...others]: Group<FailedSync>): Diagnost
     summary: `${role === 'master' ? 'master ' : ''}${pod} logged this about replication${likewise(others.map((one) => one.pod))}`,
     lines: linesOf(lines),
   };
+}
+
+function ofPods(kind: Diagnostic['kind'], what: string, all: readonly PodLines[]): Diagnostic[] {
+  return alike(all, () => []).map(([{ pod, lines }, ...others]) => ({
+    kind,
+    summary: `${pod} ${what}${likewise([...new Set(others.map((one) => one.pod))].filter((one) => one !== pod))}`,
+    lines: linesOf(lines),
+  }));
 }
 
 function ofRepeats(repeats: readonly RepeatedError[]): readonly Diagnostic[] {

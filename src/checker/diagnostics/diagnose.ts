@@ -23,6 +23,7 @@ function diagnosisOf(run: RunIndex, fault: IndexedFault | null): Diagnosis {
   const events: readonly RunEvent[] = during(run.events, { beginUs: fault?.beginUs ?? 0, endUs });
   const period = { fault, world, events, isExisting: run.plan.setup.existing === true };
   const watched = new Set(ofKind(run.events, 'pod').map(({ pod }) => pod.uid));
+  const excerpts = ofKind(events, 'log-excerpt');
   return {
     exits: containerExits(period),
     blocked: blockedStarts(period),
@@ -30,6 +31,8 @@ function diagnosisOf(run: RunIndex, fault: IndexedFault | null): Diagnosis {
     errors: fault ? countedErrors(run.events, fault) : [],
     addresses: foreignAddresses(world),
     repeats: repeatedErrorsIn(world, events, watched),
+    loads: excerpts.filter(({ about }) => about === 'load'),
+    refusedPeers: excerpts.filter(({ about }) => about === 'identity'),
     deniesHello: ofKind(events, 'hello-denied').map(({ pod }) => pod),
   };
 }

@@ -5,7 +5,7 @@ import { withoutPrefix } from '../../expectations/log-lines.ts';
 import { refusalsIn, type StartRefusal } from '../../expectations/start-refusals.ts';
 import { isNeedlessPassword } from '../../expectations/workloads/redis-error.ts';
 import { redisConf } from '../../model/verdict/fix.ts';
-import { directiveTable, versionsByDirective } from '../../redis/versions.ts';
+import { directiveTable, versionsByDirective, writableFolder } from '../../redis/versions.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import {
   type Advice,
@@ -110,6 +110,14 @@ const reasons: Readonly<Record<StartRefusal, (refused: Refused) => LoggedReason>
       `cannot write to ${detail}, in which a Sentinel saves its state`,
       "Start the Sentinel from a copy of the file that its user may write to; a ConfigMap's or Secret's file is always read-only",
       { remedy: remedies.writableSentinelConf, at: ['sentinel-command', 'sentinel-workload'] },
+    ),
+  'read-only-folder': ({ detail }) =>
+    reason(
+      `cannot write to the folder ${detail}, which holds its configuration`,
+      writableFolder.cure,
+      {
+        at: ['sentinel-workload'],
+      },
     ),
   'duplicate-monitor': () =>
     reason(

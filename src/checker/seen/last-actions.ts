@@ -114,7 +114,9 @@ function actionsIn(
     const logs = ofKind(run.events, 'log-excerpt').filter(({ uid }) => uid === pod.uid);
     const hasReason =
       !stoppedCodes.includes(exitCode) &&
-      logs.some((one) => one.container === container && one.about !== 'other-exit');
+      logs.some(
+        (one) => one.container === container && ['exit', 'sync', 'own-exit'].includes(one.about),
+      );
     return {
       topic: 'exit' as const,
       who: `${pod.name}/${container}`,

@@ -16,7 +16,7 @@ import { firstFew } from '../../model/text/quantity.ts';
 import { shellWord } from '../../model/text/shell-word.ts';
 import { hiding } from '../../redact/filter.ts';
 import type { Redact } from '../../redact/redact.ts';
-import { answeredVersion, stoppingDefaults } from '../../redis/versions.ts';
+import { answeredVersion, changedDefaults, hasDefault } from '../../redis/versions.ts';
 import { serverRules } from '../catalogue.ts';
 import { lintSettings } from '../reported.ts';
 import {
@@ -27,8 +27,8 @@ import {
   type LiveRow,
 } from '../result.ts';
 import type { Neighbours } from '../rule.ts';
+import { stoppingDefaultRuleId } from '../rules/changed-defaults.ts';
 import { memoryRequestOf, memoryRequestRule } from '../rules/eviction.ts';
-import { stoppingDefaultRuleId } from '../rules/refused-config.ts';
 import { type Subject, subjectsOf } from '../subject.ts';
 import { lintWithFixes } from '../with-fixes.ts';
 import { withoutSecrets } from '../without-secrets.ts';
@@ -244,11 +244,12 @@ async function lintDeclared(
 
 /** Whether a server of the workload runs on a release that the table says would exit. */
 function disprovesStop({ redises }: LiveNamespace, workload: string): boolean {
+  const stops = changedDefaults.filter(({ of, effect }) => of === 'data' && effect === 'exit');
   return redises
     .flatMap((redis) => serversOf(redis, 'data'))
     .filter((server) => objectName(server.workload) === workload)
     .flatMap(({ view }) => view.server?.version ?? [])
-    .some((answered) => stoppingDefaults(answeredVersion(answered)).length > 0);
+    .some((answered) => stops.some((one) => hasDefault(answeredVersion(answered), one)));
 }
 
 /** LimitRanges and webhooks are not read, but a workload's pods show the requests that they set. */

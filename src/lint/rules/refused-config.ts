@@ -6,7 +6,7 @@ import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redisConf, type Snippet, sentinelConf } from '../../model/verdict/fix.ts';
 import { lineAt } from '../../patch/edits.ts';
-import { releases, versionsByDirective } from '../../redis/versions.ts';
+import { versionsByDirective } from '../../redis/versions.ts';
 import { type LineGoal, refTo } from '../../remedy/goal.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { declaredPodNames } from '../../source/parts/declared-pods.ts';
@@ -15,14 +15,10 @@ import { isConfigReadOnly } from '../../source/server/mistakes.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
 import { canonical, type Directive, wordsOf } from '../../source/server/settings.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
-import {
-  imageVersionOf,
-  isUnknownRelease,
-  stoppingDefaultOf,
-  surelyHas,
-} from '../../source/server/version.ts';
-import { type LintRule, originOf } from '../rule.ts';
+import { surelyHas } from '../../source/server/version.ts';
+import type { LintRule } from '../rule.ts';
 import { objectsAround } from '../subject.ts';
+import { changedDefaultRules } from './changed-defaults.ts';
 import { unknownDirectiveRule } from './unknown-directive.ts';
 
 /** Whether the server gets a directive as we read it: no program rewrites the text on its way. */
@@ -159,42 +155,9 @@ export const monitoredNameRule: LintRule = {
   },
 };
 
-export const stoppingDefaultRuleId = 'default-stops-server';
-
-/** A tag that moves may still give an earlier release, and a release after the table may differ. */
-function pinsKnownRelease(server: Server): boolean {
-  const image = imageVersionOf(server);
-  return image !== null && `${image.oldest}` === `${image.newest}` && !isUnknownRelease(image);
-}
-
 export const refusedConfigRules: readonly LintRule[] = [
   unknownDirectiveRule,
-  {
-    id: stoppingDefaultRuleId,
-    description:
-      "a default of the image's release stops the server, as the protected cluster bus of Redis 8.12 does",
-    severity: {
-      errorWhen: 'the tag pins a release that this tool knows',
-      isError: pinsKnownRelease,
-    },
-    fix: { summary: 'Meet the demand of that release, or opt out of it' },
-    confirm: '--provider kind --fault noop',
-    of: 'data',
-    check(server) {
-      const stop = stoppingDefaultOf(server);
-      if (!stop) return null;
-      const { when, because, cure, optOut } = stop;
-      const release = releases.find(({ stops }) => stops === stop);
-      const since = release?.redis ? `Redis ${release.redis}` : `Valkey ${release?.valkey}`;
-      const exits = pinsKnownRelease(server) ? 'exits' : 'may exit';
-      return {
-        origin: originOf(server, when[0]),
-        message: `the server ${exits} at its start, because ${because}, which ${since} refuses`,
-        summary: `Set ${cure.join(' ')}, or set ${optOut.join(' ')} and pin the image to ${since}, because older releases refuse that option`,
-        snippet: redisConf(optOut.join(' ')),
-      };
-    },
-  },
+  ...changedDefaultRules,
   {
     id: 'comment-after-directive',
     description: 'a comment follows a directive on the same line',

@@ -24,8 +24,8 @@ export const warning = object('A risk that the run saw but did not provoke', {
 
 const diagnostic = object('Something that Redis or Kubernetes said', {
   kind: oneOf(
-    ['exit', 'blocked', 'sync', 'errors', 'address', 'repeated', 'expected'],
-    'A container exited; a start or a connection is blocked; a sync failed; Redis counted errors, or a proxy logged them; an announced address belongs to no pod; a container repeated an error; what was expected and seen, where no fix is known',
+    ['exit', 'blocked', 'sync', 'errors', 'address', 'repeated', 'load', 'expected'],
+    'A container exited; a start or a connection is blocked; a sync failed; Redis counted errors, or a proxy logged them; an announced address belongs to no pod; a container repeated an error; a server warned while it loaded its data; what was expected and seen, where no fix is known',
   ),
   summary: text('What happened to whom'),
   lines: list(text('A line without secrets'), 'Log lines, Kubernetes Events or counts'),

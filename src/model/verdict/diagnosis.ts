@@ -11,8 +11,17 @@ export interface Diagnosis {
   readonly errors: readonly CountedError[];
   readonly addresses: readonly ForeignAddress[];
   readonly repeats?: readonly RepeatedError[];
+  /** The warnings of servers while they loaded their files. */
+  readonly loads?: readonly PodLines[];
+  /** The Sentinels that have refused a peer's certificate. */
+  readonly refusedPeers?: readonly PodLines[];
   /** The pods whose servers have denied the Sentinels their channel. */
   readonly deniesHello?: readonly string[];
+}
+
+export interface PodLines {
+  readonly pod: string;
+  readonly lines: readonly string[];
 }
 
 /** An error line that one container logged again and again. */

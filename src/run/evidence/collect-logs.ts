@@ -11,6 +11,7 @@ import {
   exitExcerpts,
   kubeWarnings,
   repeatedErrorEvents,
+  runningExcerpts,
   syncExcerpts,
   troubledPods,
 } from './log-excerpts.ts';
@@ -52,7 +53,7 @@ export async function collectLogs(context: LogContext): Promise<void> {
   files.clear();
   const hasFault = events.some(({ kind }) => kind === 'fault');
   const syncs = hasFault ? [] : syncExcerpts(context, logs, []);
-  const repeats = repeatedErrorEvents(context, logs, events);
+  const repeats = ofRunning(context, logs, events);
   for (const event of [...exitExcerpts(context, logs), ...syncs, ...repeats, ...warnings]) {
     record(event);
   }
@@ -92,14 +93,18 @@ export async function keepLogsBeforeFault(
   };
 }
 
+const ofRunning: typeof repeatedErrorEvents = (...given) => [
+  ...repeatedErrorEvents(...given),
+  ...runningExcerpts(...given),
+];
+
 async function readUnderLoad(context: LogContext) {
   using deadline = openDeadline(context);
   deadline.start(beforeFaultMs);
   const read = await readTrouble(context, AbortSignal.any([context.signal, deadline.signal]));
   context.signal.throwIfAborted();
   const { recorder } = context;
-  for (const event of repeatedErrorEvents(context, read[0], recorder.events))
-    recorder.record(event);
+  for (const event of ofRunning(context, read[0], recorder.events)) recorder.record(event);
   return read;
 }
 

@@ -1,4 +1,10 @@
-import { exitLines, repeatedErrors, syncLines } from '../../expectations/log-lines.ts';
+import {
+  exitLines,
+  identityLines,
+  loadLines,
+  repeatedErrors,
+  syncLines,
+} from '../../expectations/log-lines.ts';
 import type { DiagnosticEvent } from '../../model/event/diagnostics.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { asMap } from '../../model/json-value.ts';
@@ -80,6 +86,28 @@ export function syncExcerpts(
   });
 }
 
+/** What a server says once and then runs on, unless `events` have it already. */
+export function runningExcerpts(
+  { redact }: Pick<ExcerptContext, 'redact'>,
+  logs: readonly ContainerLog[],
+  events: readonly RunEvent[],
+): readonly DiagnosticEvent[] {
+  const earlier = events.filter((event) => event.kind === 'log-excerpt');
+  return logs.flatMap((log) => {
+    if (log.previous || !('text' in log)) return [];
+    const found = [
+      ['load', loadLines(log.text, redact)],
+      ['identity', identityLines(log.text, redact)],
+    ] as const;
+    return found.flatMap(([about, lines]) => {
+      const isOld = earlier.some(
+        (one) => one.uid === log.pod.uid && one.about === about && `${one.lines}` === `${lines}`,
+      );
+      return lines.length === 0 || isOld ? [] : excerpt(about, log.pod, log.container, lines);
+    });
+  });
+}
+
 /** Logs are also read under load, so only this much of each one's end is searched. */
 const maxSearchedChars = 100_000;
 
@@ -112,7 +140,7 @@ export function repeatedErrorEvents(
 }
 
 function excerpt(
-  about: 'exit' | 'sync',
+  about: 'exit' | 'sync' | 'load' | 'identity',
   { name, uid }: PodState,
   container: string,
   lines: readonly string[],

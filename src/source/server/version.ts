@@ -8,8 +8,7 @@ import {
   lastMinors,
   lastSharedFormat,
   releases,
-  type StoppingDefault,
-  stoppingDefaults,
+  type ServerVersion,
   type Trait,
 } from '../../redis/versions.ts';
 import { type Server, settingValue } from './server.ts';
@@ -102,35 +101,14 @@ export function takesSnapshots(server: Server): boolean | null {
   return save === '' ? false : /^\d/.test(save ?? '') || null;
 }
 
-/**
- * The first of these defaults that stops the server.
- * @param mayBeSet whether something could set a directive that the manifests hide
- */
-export function stoppedBy(
-  server: Server,
-  defaults: readonly StoppingDefault[],
-  mayBeSet?: (name: string) => boolean,
-): StoppingDefault | undefined {
-  const isOn = ([name, value]: StoppingDefault['when']): boolean => {
-    const written = mayBeSet && server.settings.directives.findLast((one) => one.name === name);
-    return (settingValue(server, name, '') ?? written?.words[0])?.toLowerCase() === value;
-  };
-  const isOff = ([name, value]: StoppingDefault['when']): boolean => {
-    const own = settingValue(server, name, '');
-    return own === null ? mayBeSet?.(name) === false : own.toLowerCase() !== value;
-  };
-  return defaults.find(
-    ({ when, cure, optOut }) =>
-      server.kind === 'data' && isOn(when) && isOff(cure) && isOff(optOut),
-  );
-}
-
-/** The default that stops the newest release behind the server's tag. */
-export function stoppingDefaultOf(server: Server): StoppingDefault | undefined {
+/** The newest release behind the server's tag, with its patch number if the tag has one. */
+export function newestVersionOf(server: Server): ServerVersion | null {
   const image = imageVersionOf(server);
-  if (image === null) return undefined;
-  const version = image.newest.filter(Number.isFinite).join('.') || null;
-  return stoppedBy(server, stoppingDefaults({ family: image.family, version }));
+  if (image === null) return null;
+  const { tag } = parseImageName(String(server.container.spec.image));
+  const exact = /^v?(\d+\.\d+\.\d+)/.exec(tag ?? '')?.[1];
+  const version = exact ?? (image.newest.filter(Number.isFinite).join('.') || null);
+  return { family: image.family, version };
 }
 
 /** No release has a lower format than an earlier one, so this is the least for an unknown release. */

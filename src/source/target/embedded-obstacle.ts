@@ -25,14 +25,22 @@ import {
   refuseImageScripts,
   whyNoStandIn,
 } from '../../provider/embedded/image-scripts.ts';
-import { knownUpTo, knows, optionTooNew, stoppingDefaults } from '../../redis/versions.ts';
+import {
+  type ChangedDefault,
+  defaultsOnlyIn,
+  effects,
+  knownUpTo,
+  knows,
+  optionTooNew,
+  writableFolder,
+} from '../../redis/versions.ts';
 import { operatorsIn } from '../parts/operators.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { awaitedKinds } from '../scheduling/planned-pods.ts';
 import { wouldLeaveOut } from '../select/plan-selection.ts';
+import { exposureTo } from '../server/changed-defaults.ts';
 import { type Server, serversOf } from '../server/server.ts';
 import type { Directive } from '../server/settings.ts';
-import { stoppedBy } from '../server/version.ts';
 import { forEmbedded } from './embedded-images.ts';
 
 /**
@@ -106,15 +114,23 @@ export async function versionObstacle(declared: readonly KubeObject[]): Promise<
   return hiddenRefusal(declared);
 }
 
-/** The first option or default at which a server's image would exit, while the local server would start. */
+/** The first option or default that a server's image would refuse, or at which only the local server would fail. */
 export async function hiddenRefusal(declared: readonly KubeObject[]): Promise<string | null> {
   const { objects } = forEmbedded(declared);
   for await (const { called, standIn, servers, directives } of localServers(objects)) {
     const { named, local } = standIn;
-    const defaults = stoppingDefaults(named, local);
-    const [stop] = servers.flatMap((one) => stoppedBy(one, defaults, optionTest(objects)) ?? []);
-    if (stop)
-      return `${called}, which starts although ${stop.because}. The image's version may exit there; set ${stop.cure.join(' ')} or ${stop.optOut.join(' ')}, pin an earlier version, or run with --provider kind`;
+    const mayBeSet = optionTest(objects);
+    const isMet = (change: ChangedDefault) =>
+      servers.some((server) => exposureTo(server, change, { mayBeSet }) !== null);
+    // The stand-in tries the folder itself, and is told to opt out of its own defaults.
+    const ofImage = defaultsOnlyIn(named, local).find(
+      (one) => one !== writableFolder && isMet(one),
+    );
+    if (ofImage)
+      return `${called}, which would hide that the image's version may ${effects[ofImage.effect]}, because ${ofImage.because}; run with --provider kind, or use another version. ${ofImage.cure}`;
+    const ofLocal = defaultsOnlyIn(local, named).find((one) => !one.optOut && isMet(one));
+    if (ofLocal)
+      return `${called}, which unlike the image's version may ${effects[ofLocal.effect]}, because ${ofLocal.because}; run with --provider kind, or name another server with --image NAME=/PATH/redis-server. ${ofLocal.cure}`;
     const option = directives
       .filter(({ isVerbatim }) => isVerbatim)
       .flatMap((directive) => optionTooNew(named, directive) ?? [])

@@ -17,7 +17,14 @@ import {
   lacksModules,
   type StandIn,
 } from './refusals.ts';
-import { hostLookups, localCli, localServer, sentinelTrial, stepDown } from './stand-ins.ts';
+import {
+  hostLookups,
+  localCli,
+  localServer,
+  sentinelDefaults,
+  sentinelTrial,
+  stepDown,
+} from './stand-ins.ts';
 import { findProgram } from './tools.ts';
 import { type YoungerOptions, youngerOptions } from './younger-options.ts';
 
@@ -226,10 +233,12 @@ async function serverPrograms(match: Match, canBecomeUser: boolean): Promise<Pro
   };
   const help = cli && isAnotherVersion(standIn) ? await helpOf(cli) : null;
   const files: Record<string, { file: string; script?: string }> = {};
-  const trial = (name: string) => {
-    if (isStricterIn(standIn, 'resolve-hostnames')) return hostLookups;
-    return hasStricterSentinel(standIn) ? sentinelTrial('/usr/local/libexec/image', name) : '';
-  };
+  const trial = (name: string) =>
+    [
+      ...(isStricterIn(standIn, 'resolve-hostnames') ? [hostLookups] : []),
+      ...(hasStricterSentinel(standIn) ? [sentinelTrial('/usr/local/libexec/image', name)] : []),
+      ...sentinelDefaults(standIn),
+    ].join('\n');
   // The Valkey image has the redis-* names too.
   for (const name of valkeyFirst ? ['valkey', 'redis'] : ['redis']) {
     const script = localServer(

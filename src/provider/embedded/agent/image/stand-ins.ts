@@ -1,10 +1,10 @@
 import { bitnamiModuleDirective } from '../../../../expectations/image-modules.ts';
 import { unresolvedHostText } from '../../../../expectations/start-refusals.ts';
-import { hasTrait, knows } from '../../../../redis/versions.ts';
+import { defaultsOnlyIn, hasTrait, knows, writableFolder } from '../../../../redis/versions.ts';
 import { failurePipe } from './busybox.ts';
 import type { Match } from './image-match.ts';
 import { type StandIn, youngerCommands } from './refusals.ts';
-import type { YoungerOptions } from './younger-options.ts';
+import { optOutsFor, type YoungerOptions } from './younger-options.ts';
 
 /** Wrappers that let a local program take the place of one in a public image. */
 
@@ -107,6 +107,19 @@ export const hostLookups = `for host in $({ [ ! -f "$1" ] || cat "$1"; echo; pri
   sed -nE 's/^\\s*sentinel\\s+(monitor|known-\\w+)\\s+\\S+\\s+(\\S+)\\s+[0-9]+(\\s.*)?$/\\2/Ip' | grep -vE '^[0-9.]+$|^[0-9a-f]*:.*:'); do
   getent ahosts "$host" >/dev/null || { echo "${unresolvedHostText} $host" >&2; exit 1; }
 done`;
+
+/** A command that exits, in the words of Valkey 9.2, if no file can be created beside a writable configuration. */
+const folderTrial = `[ ! -f "$1" ] || [ ! -w "$1" ] || { true >"$1.$$" && rm "$1.$$"; } 2>/dev/null ||
+  { echo "Sentinel config dir $(dirname "$1") is not writable. Exiting, as the image's version does" >&2; exit 1; }`;
+
+/** The commands that give a local Sentinel the defaults of the image's version. */
+export function sentinelDefaults({ named, local, chosen }: StandIn): readonly string[] {
+  if (chosen) return [];
+  return [
+    ...(defaultsOnlyIn(named, local).includes(writableFolder) ? [folderTrial] : []),
+    ...optOutsFor('sentinel', named, local).map((words) => `set -- "$@" ${words}`),
+  ];
+}
 
 function withoutYounger(
   program: string,

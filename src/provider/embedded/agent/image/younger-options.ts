@@ -1,9 +1,10 @@
 import { InfrastructureError } from '../../../../model/errors.ts';
 import {
+  type ChangedDefault,
+  defaultsOnlyIn,
   knows,
   releases,
   type ServerVersion,
-  stoppingDefaults,
 } from '../../../../redis/versions.ts';
 
 /**
@@ -29,8 +30,19 @@ export function youngerOptions(asked: ServerVersion, local: ServerVersion): Youn
     leftOut: younger.flatMap(({ leftOut }) => leftOut?.split(' ') ?? []),
     renamed: Object.fromEntries(younger.flatMap(({ renamed }) => Object.entries(renamed ?? {}))),
     telling: younger.flatMap(({ telling }) => telling ?? []),
-    optOuts: stoppingDefaults(local, asked).map(({ optOut }) => `--${optOut.join(' ')}`),
+    optOuts: optOutsFor('data', asked, local),
   };
+}
+
+/** The arguments that turn off the defaults which only the local program has. */
+export function optOutsFor(
+  kind: ChangedDefault['of'],
+  asked: ServerVersion,
+  local: ServerVersion,
+): readonly string[] {
+  return defaultsOnlyIn(local, asked).flatMap(({ of, optOut }) =>
+    of === kind && optOut ? `--${optOut.join(' ')}` : [],
+  );
 }
 
 /**
