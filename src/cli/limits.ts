@@ -142,6 +142,12 @@ export const ruleLimits: LimitsById<string> = {
     `The rule needs the official image or Bitnami's. To judge every name, it needs a tag that pins one of these versions: ${Object.keys(directiveTable.versions).join(', ')}.`,
     "Of values, it knows only the choices that a later release added, such as `shutdown-on-sigterm failover`. It skips a module's options, a word without a value, a `sentinel` line in a data server's file, and a line that a script may change or leave out.",
   ],
+  'sentinel-refuses-certificate': [
+    'The rule does not compare host names with the certificate. It is silent where a script may set the announced addresses, and where the certificate carries any address other than loopback.',
+  ],
+  'acl-drops-transactions': [
+    'The rule does not read an ACL file that a script writes, and takes a default user that is on and has some rights to have enough.',
+  ],
   'policy-parts-servers': [
     "The rule judges only Redis Cluster and Sentinel set-ups, and leaves DNS to a run. It is silent beside a network plugin's own policies.",
   ],

@@ -49,7 +49,7 @@ export function withDiagnostics(
   const diagnostics = [
     ...leading,
     ...ofPods('load', 'logged this while it loaded its data', loads),
-    ...ofPods('blocked', "refuses a peer's certificate", refusedPeers),
+    ...ofPods('blocked', "refuses a peer's certificate", refusedPeers).slice(0, 1),
     ...exited(exits.filter(isOfServer).toSorted((a, b) => exitRank(a) - exitRank(b))),
     ...unsynced(otherSyncs.filter(({ lines }) => syncRefusal(lines))),
     ...waiting(blocked.filter(isOfServer)),

@@ -104,9 +104,7 @@ export function exposureTo(
     if (own !== null || !mayBeSet) return own?.toLowerCase() === value;
     const written = server.settings.directives.findLast((one) => one.name === name);
     // A script may write the line in a branch, which gives no directive.
-    return written
-      ? written.words[0]?.toLowerCase() === value
-      : mayBeSet(`${name} ${value}`);
+    return written ? written.words[0]?.toLowerCase() === value : mayBeSet(`${name} ${value}`);
   };
   const isOff = ([name, value]: Setting): boolean => {
     const own = settingValue(server, name, '');

@@ -1,4 +1,5 @@
 import { mounts, type Parts, shell } from './build.ts';
+import { changedDefaultCases, singleFile } from './changed-default-cases.ts';
 
 const start = 'exec redis-server /conf/redis.conf';
 const image = (name: string) => ({ container: { image: name } });
@@ -145,11 +146,21 @@ export const defectCases: Readonly<Record<string, { wrong: Parts[]; right: Parts
     ],
   },
   'default-stops-server': {
-    wrong: ['redis:8.12', 'redis:8', 'redis', 'redis:99.0'].map((name) => ({
-      conf: ['cluster-enabled yes'],
-      ...image(name),
-    })),
+    wrong: [
+      ...['redis:8.12', 'redis:8', 'redis', 'redis:99.0'].map((name) => ({
+        conf: ['cluster-enabled yes'],
+        ...image(name),
+      })),
+      singleFile('valkey/valkey:9.2', { readOnlyRootFilesystem: true }),
+      singleFile('valkey/valkey:9', { runAsUser: 999 }),
+      singleFile('valkey/valkey:9.2', {}, '/conf'),
+    ],
     right: [
+      singleFile('valkey/valkey:9.1', { readOnlyRootFilesystem: true }),
+      singleFile('redis:8.12', { readOnlyRootFilesystem: true }),
+      singleFile('valkey/valkey:9.2', {}),
+      singleFile('valkey/valkey:9.2', { runAsUser: 999 }, '/tmp'),
+      singleFile('valkey/valkey:9.2', { runAsUser: 999, readOnlyRootFilesystem: true }, '/data'),
       ...['redis:8.10', 'redis:7', 'valkey/valkey'].map((name) => ({
         conf: ['cluster-enabled yes'],
         ...image(name),
@@ -166,6 +177,7 @@ export const defectCases: Readonly<Record<string, { wrong: Parts[]; right: Parts
       },
     ],
   },
+  ...changedDefaultCases,
   'comment-after-directive': {
     wrong: [
       { conf: ['appendonly yes # keep the data', 'maxmemory 1gb #half'] },
