@@ -678,7 +678,7 @@ export type ChangeResult = {
     readonly evidence: ReadonlyArray<string>;
     readonly seen?: ReadonlyArray<string> | undefined;
     readonly diagnostics?: ReadonlyArray<{
-      readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "repeated" | "sync";
+      readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "load" | "repeated" | "sync";
       readonly summary: string;
       readonly lines: ReadonlyArray<string>;
     }> | undefined;
@@ -856,7 +856,7 @@ export type CheckResult = {
   readonly evidence: ReadonlyArray<string>;
   readonly seen?: ReadonlyArray<string> | undefined;
   readonly diagnostics?: ReadonlyArray<{
-    readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "repeated" | "sync";
+    readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "load" | "repeated" | "sync";
     readonly summary: string;
     readonly lines: ReadonlyArray<string>;
   }> | undefined;
@@ -1184,7 +1184,7 @@ export type FixResult = {
     readonly whyLeft?: string | undefined;
     /** For a cause: the containers that exited, with their decisive log lines. */
     readonly exits?: ReadonlyArray<{
-      readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "repeated" | "sync";
+      readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "load" | "repeated" | "sync";
       readonly summary: string;
       readonly lines: ReadonlyArray<string>;
     }> | undefined;
@@ -1535,6 +1535,7 @@ export type Report = {
     };
     readonly isRaceOpen?: boolean | undefined;
     readonly missed?: boolean | undefined;
+    readonly podsDown?: number | undefined;
     readonly removed?: boolean | undefined;
     readonly timeline: {
       readonly injectedMs: null | number;
@@ -1995,6 +1996,7 @@ export type Report = {
         }> | undefined;
       }> | undefined;
       readonly fromBase?: boolean | undefined;
+      readonly isControl?: boolean | undefined;
       readonly skipsOwnRestart?: boolean | undefined;
       readonly toRender?: undefined | {
         readonly command: string;

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 'use strict';
-if (parseInt(process.versions.node, 10) >= 24) {
+if (parseInt(process.versions.node, 10) >= 26) {
   require('./index.cjs').runCli();
 } else {
   console.error(
