@@ -41,7 +41,8 @@ export async function localContainer(
   const programs = {
     'redis-server': `exec ${root}/real/redis-server "$@" ${ports}`,
     'docker-entrypoint.sh': 'exec "$@"',
-    getent: 'exit 2',
+    // A start script waits for DNS, which knows no other name here.
+    getent: '[ "$2" = kubernetes.default.svc ] || exit 2',
     'redis-cli': [
       'port=6379',
       'for word; do',

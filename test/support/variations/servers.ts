@@ -171,8 +171,10 @@ export function serverProbes(design: Design): object {
   const ask = (command: string): object => ({
     exec: { command: ['sh', '-c', `${login}${namesOf(design).cli} -p ${design.port} ${command}`] },
   });
+  // In a rollout, a probe that needs the link is a defect, because the pods are Parallel.
+  const orSynced = design.row === 'rolling-restart' ? '|master_link_down_since_seconds:[0-9]' : '';
   const kinds = {
-    synced: ask('info replication | grep -qE "^(role:master|master_link_status:up)"'),
+    synced: ask(`info replication | grep -qE "^(role:master|master_link_status:up${orSynced})"`),
     ping: ask('ping'),
     tcp: { tcpSocket: { port: 'redis' } },
   };

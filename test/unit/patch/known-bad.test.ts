@@ -46,6 +46,7 @@ const added: Readonly<Record<string, string | null>> = {
   'sentinel-labels-one-alone': '[redis-0, redis-1, redis-2]',
   'sentinel-labels-by-role': null,
   'sentinel-slow-hook': null,
+  'sentinel-unready-without-master': 'master_link_down_since_seconds',
   'sentinel-no-fence': '    min-replicas-to-write 1',
   'sentinel-naive-proxy': '    min-replicas-to-write 1',
   'sentinel-exporter-without-password': '          env:\n            - name: REDIS_PASSWORD\n',

@@ -17,8 +17,7 @@ test('nothing in sentinel-ghosts may repair a server', () => {
 
 const sentinel = '        - name: sentinel\n          image: redis:8.0\n';
 const exec = '    exec "$1" /conf/redis.conf';
-const ready =
-  '[sh, -c, \'redis-cli info replication | grep -qE "^(role:master|master_link_status:up)"\']';
+const [ready] = /\[sh, -c, 'redis-cli info replication .*/.exec(ghosts);
 const readiness = (script: string) => JSON.stringify(['sh', '-c', script]);
 const tidy = '    tidy() { cli sentinel reset m & }\n';
 const cronJob = '{apiVersion: batch/v1, kind: CronJob, metadata: {name: tidy}}\n---\n';

@@ -86,6 +86,8 @@ test.each(variations.map((one) => [one.seed, describeVariation(one), one] as con
     ofBases.set(key, ofBase);
     // These rules are about the pods of one workload, and this change leaves each with one pod.
     const moot = design.hasReplicaWorkload ? ['no-disruption-budget', 'pods-not-spread'] : [];
+    // This one is about the kind of probe.
+    if (design.readiness !== 'synced') moot.push('rollout-deletes-unready-replicas');
     const kept = [...moot, ...findings.map(({ id }) => id)];
     const lost = (await ofBase).findings.map(({ id }) => id).filter((id) => !kept.includes(id));
     if (!servers.some(({ settingsHidden }) => settingsHidden)) expect(lost).toEqual([]);

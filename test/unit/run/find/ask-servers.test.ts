@@ -77,7 +77,9 @@ describe('a server that refuses connections on the expected port', () => {
       provider: {
         exec: () =>
           cat
-            ? Promise.resolve({ stdout: Buffer.from([...answers.keys()].map(row).join('')) })
+            ? Promise.resolve({
+                stdout: Buffer.from(`sl local_address\n${[...answers.keys()].map(row).join('')}`),
+              })
             : Promise.reject(new InfrastructureError('no cat')),
       },
       observer: {

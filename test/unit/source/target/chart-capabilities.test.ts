@@ -33,7 +33,7 @@ async function rendered(provider: object, setup: object = {}) {
 }
 
 test.each([
-  [{ name: 'embedded' }, 'v1.34.0'],
+  [{ name: 'embedded' }, 'v1.37.0'],
   [{ name: 'kind', nodeImage: 'localhost:5000/node:v1.36.1@sha256:00' }, 'v1.36.1'],
 ])('a chart for %j is rendered for %s', async (provider, version) => {
   const { args, remarks } = await rendered(provider);

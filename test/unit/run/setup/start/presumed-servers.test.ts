@@ -77,7 +77,7 @@ function contextOf({
     provider: {
       exec: async () => {
         if (sockets === null) throw new InfrastructureError('no cat');
-        return { stdout: Buffer.from(sockets) };
+        return { stdout: Buffer.from(`sl local_address\n${sockets}`) };
       },
     },
     observer: {
