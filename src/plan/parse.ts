@@ -1,5 +1,5 @@
 import { UsageError } from '../model/errors.ts';
-import { isMap } from '../model/json-value.ts';
+import { isMap, type JsonMap } from '../model/json-value.ts';
 import { closestName } from '../model/text/suggestion.ts';
 import { parseYaml, type YamlDocument } from '../model/yaml/document.ts';
 import { apiVersion, planField, planFieldIds } from './fields.ts';
@@ -64,6 +64,12 @@ export function parsePlan(text: string, file: string): PlanSource {
     origins[id] = origin;
   }
   return { values: values as PlanValues, origins };
+}
+
+/** Whether a map is something else than a plan, such as a chart's values. A broken plan is not. */
+export function isForeignMap(map: JsonMap): boolean {
+  const keys = Object.keys(map);
+  return isKubernetesObject(map) || (keys.length > 0 && !keysBelow(null).some((key) => key in map));
 }
 
 function isKubernetesObject(value: unknown): boolean {

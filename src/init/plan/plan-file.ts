@@ -1,7 +1,10 @@
 import { globSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { Document, isMap, isScalar } from 'yaml';
 import { apiVersion, planField, planFieldIds } from '../../plan/fields.ts';
+import { isForeignMap } from '../../plan/parse.ts';
 import type { PlanFieldId, PlanValues } from '../../plan/plan-values.ts';
+import { Repository } from '../../source/gitops/repository.ts';
 import { clientLines, type LeftOutClient } from './clients.ts';
 
 /** Not in the root, which may be the folder of the manifests or the chart. */
@@ -18,9 +21,15 @@ export function namedPlanPath(name: string): string {
 export const snapshotPlanPath = namedPlanPath('snapshot');
 export const snapshotPath = `${plansFolder}/snapshot/manifests.yaml`;
 
-/** The plans that `root` has where `init` writes them. */
+/** The plans that `root` has where `init` writes them. Other YAML is skipped only beside a plan. */
 export function plansIn(root: string): string[] {
-  return globSync(`${plansFolder}{,/*}.{yaml,yml}`, { cwd: root }).sort();
+  const files = globSync(`${plansFolder}{,/*}.{yaml,yml}`, { cwd: root }).sort();
+  const plans = files.filter((file) => {
+    const [first] = dirname(file) === plansFolder ? new Repository(root).declarations(file) : [];
+    return first === undefined || !isForeignMap(first.value);
+  });
+  // A plan whose only key is misspelt must be refused, or the shipped manifests would pass for it.
+  return plans.length > 0 ? plans : files;
 }
 
 /** The line above a setting. */

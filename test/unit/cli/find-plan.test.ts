@@ -105,6 +105,24 @@ describe('without a plan', () => {
     expect(String(error)).toMatch(/other\.yml.*redis-k8s-chaos lint \.github.*--topology cluster/);
   });
 
+  test.each(['replica: {count: 2}', 'apiVersion: v1\nkind: Secret'])(
+    'a file with %j is no second plan, but is refused as the only one',
+    async (text) => {
+      write({ '.github/redis-chaos/values.yaml': text });
+      expect(await found('lint')).toMatchObject({ planPath: plan });
+      rmSync(join(root, plan));
+      await expect(found('lint')).rejects.toThrow(/unknown key replica|not a plan/);
+    },
+  );
+
+  test.each(['setup: {chart: [', 'setup: {chrat: a}', 'seed: 1\nstup: {}', '# defaults'])(
+    'a file with %j is a second plan',
+    async (text) => {
+      write({ '.github/redis-chaos/other.yaml': text });
+      await expect(found('lint')).rejects.toThrow('several plans');
+    },
+  );
+
   test('a plain Helmfile and a URL as a probe need no consent', async () => {
     write({
       [plan]: "setup: {chart: helmfile.yaml}\nprobes: ['http://web/']",
