@@ -139,6 +139,7 @@ export const slowUnit: string[] = [
   'scripts/mutations',
   'scripts/tutorial',
   'source/any-order',
+  'source/fork-guard',
   'source/gitops/render-release',
   'source/helm/definitions',
   'source/parts/declared-setups',

@@ -6,6 +6,7 @@ import { describeError, UsageError } from '../model/errors.ts';
 import { allowingPrograms } from '../model/release-file.ts';
 import { escapeControls } from '../model/text/printable.ts';
 import { hideInError } from '../platform/outlet.ts';
+import { expectFolders } from '../platform/own-checkout.ts';
 import { isInterrupted } from '../run/run.ts';
 import { planFrom } from '../source/plan-from.ts';
 import { usingReportFolder } from '../stored/folder-claim.ts';
@@ -60,6 +61,7 @@ async function chosenStep(signal: AbortSignal): Promise<'success' | 'failure'> {
   }
   if (given.trend) return trendStep(given.trend, given, signal);
   const { base, source } = given;
+  expectFolders(source.values.reportDir, base);
   const planPath = given.planPath ?? (await onlyPlanHere(source.values, signal));
   if (planPath !== given.planPath) logText(`using ${planPath}, the repository's only plan\n`);
   const inputs = { ...given, planPath };

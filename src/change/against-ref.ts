@@ -5,6 +5,7 @@ import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
 import { pathKind } from '../platform/files.ts';
+import { expectFolders } from '../platform/own-checkout.ts';
 import { planFrom } from '../source/plan-from.ts';
 import { usingReportFolder } from '../stored/folder-claim.ts';
 import type { RunsOptions } from '../trials/runs.ts';
@@ -54,6 +55,7 @@ export async function withBase<Result>(
 ): Promise<Result> {
   const planPath =
     given.planPath && isAbsolute(given.planPath) ? relative('.', given.planPath) : given.planPath;
+  expectFolders(given.source.values.reportDir, given.base);
   const readPlan = () => planFrom(planPath, given.source, 'auto', signal);
   const plan = await readPlan();
   const isFolder = (await pathKind(given.base)) === 'folder';

@@ -8,6 +8,7 @@ import { shellWord } from '../model/text/shell-word.ts';
 import type { PlanValues } from '../plan/plan-values.ts';
 import { pathKind } from '../platform/files.ts';
 import { print } from '../platform/outlet.ts';
+import { expectFolders } from '../platform/own-checkout.ts';
 import { readPlan } from '../source/plan-from.ts';
 import { type Invocation, parseArguments } from './arguments.ts';
 
@@ -24,6 +25,7 @@ export async function findPlan(
 ): Promise<Invocation> {
   const [here, root] = [process.cwd(), rootAround(process.cwd())];
   const flags = given.flags.values;
+  expectFolders(flags.reportDir, 'baseRef' in given ? given.baseRef : null);
   let { planPath } = given;
   if (planPath === null) {
     if (process.env.REDIS_K8S_CHAOS_NPM_START) return given;

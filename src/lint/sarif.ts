@@ -1,4 +1,4 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { exampleFix } from '../checker/fixes/tailor.ts';
@@ -6,8 +6,10 @@ import { describeError, UsageError } from '../model/errors.ts';
 import { manualLink } from '../model/text/manual-link.ts';
 import type { Place } from '../model/verdict/fix.ts';
 import { shownIn } from '../platform/outlet.ts';
+import { recordOutput } from '../platform/own-checkout.ts';
 import { toolVersion } from '../platform/tool-version.ts';
 import { fixLines } from '../report/text/fix-text.ts';
+import { guardPath } from '../source/fork-guard.ts';
 import { lintRules } from './catalogue.ts';
 import type { LintResult } from './result.ts';
 
@@ -72,9 +74,11 @@ function relativeUri(segments: readonly string[]): string {
 
 /** @throws UsageError when the file cannot be written */
 export async function writeSarif(path: string, result: LintResult, root = process.cwd()) {
+  await guardPath(path);
   try {
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, `${JSON.stringify(sarifOf(shownIn(result), root), null, 2)}\n`);
+    if ((await stat(path)).isFile()) recordOutput(path);
   } catch (cause) {
     throw new UsageError(`cannot write the SARIF file ${path}: ${describeError(cause)}`, { cause });
   }

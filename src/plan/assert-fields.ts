@@ -4,7 +4,7 @@ import { field } from './field.ts';
 
 /** The plan's settings for what must hold. */
 export const assertFields = {
-  outageBudgetMs: field({
+  outageBudgetMs: field('nothing', {
     path: 'assert.outageBudget',
     flag: 'outage-budget',
     placeholder: 'DURATION',
@@ -13,7 +13,7 @@ export const assertFields = {
     description: 'longest time without an acknowledged write',
     of: (plan) => plan.assert.outageBudgetMs,
   }),
-  greenWithinMs: field({
+  greenWithinMs: field('nothing', {
     path: 'assert.greenWithin',
     flag: 'green-within',
     placeholder: 'DURATION',
@@ -23,7 +23,7 @@ export const assertFields = {
       'how long the set-up may take to become healthy, at the start and after each fault',
     of: (plan) => plan.assert.greenWithinMs ?? null,
   }),
-  loss: field({
+  loss: field('nothing', {
     path: 'assert.loss',
     flag: 'loss',
     placeholder: 'RULE',
@@ -33,7 +33,7 @@ export const assertFields = {
       "which acknowledged writes may be lost: those of the fault's window, none (strict), or any, as in a cache",
     of: (plan) => plan.assert.loss,
   }),
-  restoreLossMs: field({
+  restoreLossMs: field('nothing', {
     path: 'assert.restoreLoss',
     flag: null,
     placeholder: 'DURATION',
@@ -42,7 +42,7 @@ export const assertFields = {
     description: 'how much of the latest writes a restore may lose after every copy was destroyed',
     of: (plan) => plan.assert.restoreLossMs ?? null,
   }),
-  acceptRegression: field({
+  acceptRegression: field('nothing', {
     path: 'assert.acceptRegression',
     flag: null,
     placeholder: 'REASON',
@@ -52,7 +52,7 @@ export const assertFields = {
       "waivers for a chart that cannot carry their annotation, or why the failover may get worse; they count while the base's plan lacks them",
     of: (plan) => plan.assert.acceptRegression ?? null,
   }),
-  mustFail: field({
+  mustFail: field('nothing', {
     path: 'assert.mustFail',
     flag: 'must-fail',
     placeholder: 'CHECKS',
@@ -61,7 +61,7 @@ export const assertFields = {
     description: 'checks that are expected to fail (a list); the run passes only if they do',
     of: (plan) => plan.assert.mustFail ?? null,
   }),
-  subscribers: field({
+  subscribers: field('nothing', {
     path: 'assert.subscribers',
     flag: 'subscribers',
     placeholder: 'CHANNELS',
@@ -71,7 +71,7 @@ export const assertFields = {
       'channels on which your app must subscribe again after a fault (a list of names or PREFIX*), or none',
     of: (plan) => plan.assert.subscribers ?? null,
   }),
-  projectToBytes: field({
+  projectToBytes: field('nothing', {
     path: 'assert.projectTo',
     flag: 'project-to',
     placeholder: 'SIZE',

@@ -9,6 +9,7 @@ import { setupStepsCodec } from './codec/setup-steps.ts';
 import { faultName, type StepValues, steps } from './codec/steps.ts';
 import { target } from './codec/target.ts';
 import { field } from './field.ts';
+import { chartReach, imageReach } from './reach.ts';
 
 /** The settings of a step that differ from their defaults. */
 function givenOf(step: FaultStep): StepValues {
@@ -23,7 +24,7 @@ function givenOf(step: FaultStep): StepValues {
 
 /** The plan's settings for faults: which, how often, and what the set-up claims to survive. */
 export const faultFields = {
-  fault: field({
+  fault: field('nothing', {
     path: 'faults.name',
     flag: 'fault',
     placeholder: 'NAME',
@@ -38,7 +39,7 @@ export const faultFields = {
       return isGuarded || needsUnnamedFault(plan) ? null : faults.name;
     },
   }),
-  hold: field({
+  hold: field('nothing', {
     path: 'faults.hold',
     flag: 'hold',
     placeholder: 'MODE',
@@ -48,7 +49,7 @@ export const faultFields = {
       'whether a deleted pod is kept down until its replica is promoted, and a while longer',
     of: (plan) => plan.faults.hold,
   }),
-  awayMs: field({
+  awayMs: field('nothing', {
     path: 'faults.away',
     flag: 'away',
     placeholder: 'DURATION',
@@ -57,7 +58,7 @@ export const faultFields = {
     description: 'how much longer a held pod stays down, under load, once its replica is promoted',
     of: (plan) => plan.faults.awayMs,
   }),
-  graceSeconds: field({
+  graceSeconds: field('nothing', {
     path: 'faults.graceSeconds',
     flag: 'grace',
     placeholder: 'SECONDS',
@@ -66,7 +67,7 @@ export const faultFields = {
     description: 'grace period of the delete; 0 forces it',
     of: (plan) => plan.faults.graceSeconds,
   }),
-  failovers: field({
+  failovers: field('nothing', {
     path: 'faults.failovers',
     flag: 'failovers',
     placeholder: 'N',
@@ -75,7 +76,7 @@ export const faultFields = {
     description: 'number of faults to inject in sequence',
     of: (plan) => plan.faults.failovers,
   }),
-  target: field({
+  target: field('nothing', {
     path: 'faults.target',
     flag: 'target',
     placeholder: 'WHO',
@@ -84,7 +85,7 @@ export const faultFields = {
     description: `the target server, resolved just before the fault: ${targetForms.join(', ')}`,
     of: (plan) => plan.faults.target ?? null,
   }),
-  steps: field({
+  steps: field('parts', {
     path: 'faults.steps',
     flag: null,
     placeholder: null,
@@ -93,7 +94,7 @@ export const faultFields = {
     description: 'a sequence of faults; a step inherits from faults what it does not set',
     of: (plan) => plan.faults.steps?.map(givenOf) ?? null,
   }),
-  beside: field({
+  beside: field('nothing', {
     path: 'faults.beside',
     flag: 'beside',
     placeholder: 'FAULT',
@@ -103,7 +104,7 @@ export const faultFields = {
       'another fault after the first one, on the same set-up, to compare how long writes stop (process-kill: without a shutdown)',
     of: () => null, // its two faults are the plan's steps
   }),
-  operator: field({
+  operator: field('nothing', {
     path: 'faults.operator',
     flag: 'operator',
     placeholder: 'NAME',
@@ -112,7 +113,7 @@ export const faultFields = {
     description: 'Deployment of the operator that operator-away scales down',
     of: (plan) => plan.faults.operator ?? null,
   }),
-  backup: field({
+  backup: field('nothing', {
     path: 'faults.backup',
     flag: null,
     placeholder: 'NAME',
@@ -121,7 +122,7 @@ export const faultFields = {
     description: 'CronJob that makes the backup; it runs once before a fault that deletes claims',
     of: (plan) => plan.faults.backup ?? heldJob(plan, 'CronJob/'),
   }),
-  restore: field({
+  restore: field('nothing', {
     path: 'faults.restore',
     flag: null,
     placeholder: 'NAME',
@@ -130,7 +131,7 @@ export const faultFields = {
     description: 'Job that restores the backup; it is held back until after that fault',
     of: (plan) => plan.faults.restore ?? heldJob(plan, 'Job/'),
   }),
-  toImages: field({
+  toImages: field(imageReach, {
     path: 'faults.toImages',
     flag: 'to-image',
     input: 'to-images',
@@ -140,7 +141,7 @@ export const faultFields = {
     description: 'the image that image-upgrade upgrades the servers to (repeatable)',
     of: (plan) => plan.faults.toImages ?? null,
   }),
-  toManifests: field({
+  toManifests: field('files', {
     path: 'faults.toManifests',
     flag: 'to-manifests',
     placeholder: 'PATH',
@@ -149,7 +150,7 @@ export const faultFields = {
     description: 'the manifests that the fault upgrade rolls out (repeatable)',
     of: (plan) => plan.faults.toManifests ?? null,
   }),
-  toChart: field({
+  toChart: field(chartReach, {
     path: 'faults.toChart',
     flag: 'to-chart',
     placeholder: 'CHART',
@@ -158,7 +159,7 @@ export const faultFields = {
     description: 'the Helm chart that the fault upgrade rolls out',
     of: (plan) => plan.faults.toChart ?? null,
   }),
-  toChartVersion: field({
+  toChartVersion: field('nothing', {
     path: 'faults.toChartVersion',
     flag: 'to-chart-version',
     placeholder: 'VERSION',
@@ -167,7 +168,7 @@ export const faultFields = {
     description: 'version of the remote chart that the fault upgrade rolls out',
     of: (plan) => plan.faults.toChartVersion ?? null,
   }),
-  toSteps: field({
+  toSteps: field('parts', {
     path: 'faults.toSteps',
     flag: null,
     placeholder: null,
@@ -176,7 +177,7 @@ export const faultFields = {
     description: 'setup.steps after the upgrade, such as with a new version of the operator',
     of: (plan) => plan.faults.toSteps ?? null,
   }),
-  toValues: field({
+  toValues: field('file', {
     path: 'faults.toValues',
     flag: 'to-values',
     placeholder: 'FILE',
@@ -185,7 +186,7 @@ export const faultFields = {
     description: 'the values files after the upgrade, in place of the first ones (repeatable)',
     of: (plan) => plan.faults.toValues ?? null,
   }),
-  toSet: field({
+  toSet: field('nothing', {
     path: 'faults.toSet',
     flag: 'to-set',
     placeholder: 'KEY=VALUE',
@@ -194,7 +195,7 @@ export const faultFields = {
     description: 'one value of the chart that the upgrade adds or changes (repeatable)',
     of: (plan) => plan.faults.toSet ?? null,
   }),
-  repetitions: field({
+  repetitions: field('nothing', {
     path: 'faults.repetitions',
     flag: 'repetitions',
     placeholder: 'N',
@@ -203,7 +204,7 @@ export const faultFields = {
     description: 'how often the steps of a plan file are repeated',
     of: (plan) => ((plan.faults.steps?.length ?? 0) > 0 ? (plan.faults.repetitions ?? 1) : null),
   }),
-  minutes: field({
+  minutes: field('nothing', {
     path: 'faults.minutes',
     flag: 'minutes',
     placeholder: 'M',
@@ -212,7 +213,7 @@ export const faultFields = {
     description: 'keep injecting faults for this many minutes of load',
     of: (plan) => plan.faults.minutes ?? null,
   }),
-  jitterMs: field({
+  jitterMs: field('nothing', {
     path: 'faults.jitter',
     flag: 'jitter',
     placeholder: 'DURATION',
@@ -221,7 +222,7 @@ export const faultFields = {
     description: 'longest random wait before each fault but the first; the seed draws it',
     of: (plan) => plan.faults.jitterMs ?? null,
   }),
-  attempts: field({
+  attempts: field('nothing', {
     path: 'faults.attempts',
     flag: 'attempts',
     placeholder: 'N',
@@ -231,7 +232,7 @@ export const faultFields = {
       'most attempts at a fault whose timing a stall or a failed election left undecided',
     of: (plan) => plan.faults.attempts ?? 1,
   }),
-  crash: field({
+  crash: field('nothing', {
     path: 'faults.crash',
     flag: 'crash',
     placeholder: null,
@@ -241,7 +242,7 @@ export const faultFields = {
       'end the default faults by killing the master, so that it cannot save or hand over; true also lets a lone server return from a named kill to its last snapshot',
     of: (plan) => plan.faults.crash ?? null,
   }),
-  keepGoing: field({
+  keepGoing: field('nothing', {
     path: 'faults.keepGoing',
     flag: 'keep-going',
     placeholder: null,
@@ -251,7 +252,7 @@ export const faultFields = {
       'continue with the next fault even after a consistency violation or a failed recovery',
     of: (plan) => plan.faults.keepGoing ?? null,
   }),
-  assertOnly: field({
+  assertOnly: field('nothing', {
     path: 'faults.assertOnly',
     flag: 'assert-only',
     placeholder: null,
@@ -260,7 +261,7 @@ export const faultFields = {
     description: 'check the set-up with an observer pod, without load or faults',
     of: (plan) => plan.faults.assertOnly,
   }),
-  claims: field({
+  claims: field('nothing', {
     path: 'faults.claims',
     flag: 'claims',
     placeholder: 'CLASSES',

@@ -1,5 +1,6 @@
 import type { Plan } from '../model/plan.ts';
 import type { Codec } from './codec/codec.ts';
+import type { Reach } from './reach.ts';
 
 /** One setting with its place in a plan file, its flag, its Action input and its help text. */
 export interface PlanField<T> {
@@ -16,6 +17,7 @@ export interface PlanField<T> {
   /** The placeholder for the value in the help; null for a switch. */
   readonly placeholder: string | null;
   readonly codec: Codec<T>;
+  readonly reach: Reach;
   /** The default as the help and the schema describe it; null when there is none. */
   readonly defaultText: string | null;
   readonly description: string;
@@ -23,7 +25,10 @@ export interface PlanField<T> {
   of(plan: Plan): NoInfer<T> | null;
 }
 
-/** An entry of the field table. Its codec decides the type of the setting. */
-export function field<T>(entry: PlanField<T>): PlanField<T> {
-  return entry;
+/**
+ * An entry of the field table. Its codec decides the type of the setting.
+ * @param reach `parts` for maps, whose keys each declare their own
+ */
+export function field<T>(reach: Reach | 'parts', entry: Omit<PlanField<T>, 'reach'>): PlanField<T> {
+  return { ...entry, reach: reach === 'parts' ? (entry.codec.parts ?? 'program') : reach };
 }

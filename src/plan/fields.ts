@@ -14,7 +14,7 @@ export const apiVersion = 'redis-k8s-chaos/v1' as const;
  * and the type `PlanValues` are made.
  */
 export const planFields = {
-  apiVersion: field({
+  apiVersion: field('nothing', {
     path: 'apiVersion',
     flag: null,
     placeholder: null,
@@ -28,7 +28,7 @@ export const planFields = {
   ...faultFields,
   ...workloadFields,
   ...assertFields,
-  seed: field({
+  seed: field('nothing', {
     path: 'seed',
     flag: 'seed',
     placeholder: 'N',
@@ -37,7 +37,7 @@ export const planFields = {
     description: 'the same seed makes the same choices',
     of: (plan) => plan.seed,
   }),
-  reportDir: field({
+  reportDir: field('file', {
     path: 'reportDir',
     flag: 'report-dir',
     placeholder: 'DIR',
@@ -46,7 +46,7 @@ export const planFields = {
     description: 'folder of the report',
     of: (plan) => plan.reportDir,
   }),
-  compress: field({
+  compress: field('nothing', {
     path: 'compress',
     flag: 'compress',
     placeholder: null,
@@ -55,7 +55,7 @@ export const planFields = {
     description: 'store the history with gzip, as history.ndjson.gz',
     of: (plan) => plan.compress ?? null,
   }),
-  keep: field({
+  keep: field('nothing', {
     path: 'keep',
     flag: 'keep',
     placeholder: 'WHEN',

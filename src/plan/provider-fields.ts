@@ -4,10 +4,15 @@ import { choice, duration, flag, integer, listOf, text } from './codec/codec.ts'
 import { annotations, sourceRange } from './codec/services.ts';
 import { dnsLabel, isDnsLabel } from './codec/setup.ts';
 import { field } from './field.ts';
+import { matching } from './reach.ts';
+
+/** A node is a privileged container, and kind's version becomes part of the URL of a program. */
+const foreignNodeImage = matching(/^(?!kindest\/node[:@])/, 'program');
+const oddVersion = matching(/^(?!v?[\d.]+$)/, 'program');
 
 /** The plan's settings for where it runs. */
 export const providerFields = {
-  provider: field({
+  provider: field(matching(/^kubeconfig$/, 'host'), {
     path: 'provider.name',
     flag: 'provider',
     placeholder: 'NAME',
@@ -17,7 +22,7 @@ export const providerFields = {
       'the Kubernetes to run on (auto: embedded if this machine can run it, otherwise kind)',
     of: (plan) => plan.provider.name,
   }),
-  nodes: field({
+  nodes: field('nothing', {
     path: 'provider.nodes',
     flag: 'nodes',
     placeholder: 'N',
@@ -28,7 +33,7 @@ export const providerFields = {
       'nodes of the kind cluster or of embedded; the first of several is the control plane',
     of: ({ provider: { nodes, singleNode } }) => (nodes > 1 || singleNode ? nodes : null),
   }),
-  zones: field({
+  zones: field('nothing', {
     path: 'provider.zones',
     flag: 'zones',
     placeholder: 'N',
@@ -38,7 +43,7 @@ export const providerFields = {
       'availability zones of the kind cluster or of embedded; the workers get their labels in turn',
     of: (plan) => plan.provider.zones ?? null,
   }),
-  notReadyAfterMs: field({
+  notReadyAfterMs: field('nothing', {
     path: 'provider.notReadyAfter',
     flag: 'not-ready-after',
     placeholder: 'DURATION',
@@ -47,7 +52,7 @@ export const providerFields = {
     description: 'embedded: how long a lost node is silent before it is NotReady',
     of: (plan) => plan.provider.notReadyAfterMs,
   }),
-  evictAfterMs: field({
+  evictAfterMs: field('nothing', {
     path: 'provider.evictAfter',
     flag: 'evict-after',
     placeholder: 'DURATION',
@@ -56,7 +61,7 @@ export const providerFields = {
     description: 'embedded: from NotReady to the deletion of its pods',
     of: (plan) => plan.provider.evictAfterMs,
   }),
-  nodeImage: field({
+  nodeImage: field(foreignNodeImage, {
     path: 'provider.nodeImage',
     flag: 'node-image',
     placeholder: 'IMAGE',
@@ -65,7 +70,7 @@ export const providerFields = {
     description: 'node image of the kind cluster',
     of: (plan) => plan.provider.nodeImage,
   }),
-  kindVersion: field({
+  kindVersion: field(oddVersion, {
     path: 'provider.kindVersion',
     flag: 'kind-version',
     placeholder: 'VERSION',
@@ -74,7 +79,7 @@ export const providerFields = {
     description: 'version of kind to use',
     of: (plan) => plan.provider.kindVersion,
   }),
-  reuseCluster: field({
+  reuseCluster: field('host', {
     path: 'provider.reuseCluster',
     flag: 'reuse-cluster',
     placeholder: 'NAME',
@@ -88,7 +93,7 @@ export const providerFields = {
       'kind cluster to create once and keep for later runs, each in a fresh namespace; `clean` removes it',
     of: (plan) => plan.provider.reuseCluster ?? null,
   }),
-  confine: field({
+  confine: field(matching(/^false$/, 'host'), {
     path: 'provider.confine',
     flag: 'confine',
     placeholder: null,
@@ -98,7 +103,7 @@ export const providerFields = {
       'refuse every connection from a pod to an address outside the test cluster; on kind that is the default, and false allows them',
     of: (plan) => plan.provider.confine ?? null,
   }),
-  kubeconfig: field({
+  kubeconfig: field('program', {
     path: 'provider.kubeconfig',
     flag: 'kubeconfig',
     placeholder: 'FILE',
@@ -107,7 +112,7 @@ export const providerFields = {
     description: 'kubeconfig file of the cluster to use',
     of: (plan) => plan.provider.kubeconfig,
   }),
-  context: field({
+  context: field('host', {
     path: 'provider.context',
     flag: 'context',
     placeholder: 'NAME',
@@ -116,7 +121,7 @@ export const providerFields = {
     description: 'context in the kubeconfig',
     of: (plan) => plan.provider.context,
   }),
-  allowContext: field({
+  allowContext: field('host', {
     path: 'provider.allowContext',
     flag: 'allow-context',
     placeholder: 'NAME',
@@ -125,7 +130,7 @@ export const providerFields = {
     description: 'the context in which faults may be injected; required with kubeconfig',
     of: (plan) => plan.provider.allowContext,
   }),
-  namespace: field({
+  namespace: field('nothing', {
     path: 'provider.namespace',
     flag: 'namespace',
     placeholder: 'NAME',
@@ -134,7 +139,7 @@ export const providerFields = {
     description: 'the one namespace to work in',
     of: (plan) => plan.provider.namespace,
   }),
-  loadImages: field({
+  loadImages: field('container', {
     path: 'provider.loadImages',
     flag: 'load-image',
     input: 'load-images',
@@ -144,7 +149,7 @@ export const providerFields = {
     description: 'local image to load into the kind nodes (repeatable)',
     of: (plan) => plan.provider.loadImages,
   }),
-  podPatch: field({
+  podPatch: field('file', {
     path: 'provider.podPatch',
     flag: 'pod-patch',
     placeholder: 'FILE',
@@ -154,7 +159,7 @@ export const providerFields = {
       'YAML to merge into our pods: resources, tolerations, pull secrets, labels, annotations',
     of: (plan) => plan.provider.podPatch ?? null,
   }),
-  sourceRanges: field({
+  sourceRanges: field('host', {
     path: 'provider.sourceRanges',
     flag: 'source-range',
     input: 'source-ranges',
@@ -164,7 +169,7 @@ export const providerFields = {
     description: 'kubeconfig: addresses that the LoadBalancers we add admit (repeatable)',
     of: (plan) => plan.provider.sourceRanges ?? [],
   }),
-  serviceAnnotations: field({
+  serviceAnnotations: field('host', {
     path: 'provider.serviceAnnotations',
     flag: 'service-annotation',
     input: 'service-annotations',
@@ -174,7 +179,7 @@ export const providerFields = {
     description: 'kubeconfig: annotation for the LoadBalancers we add (repeatable)',
     of: (plan) => plan.provider.serviceAnnotations ?? [],
   }),
-  expose: field({
+  expose: field('host', {
     path: 'provider.expose',
     flag: 'expose',
     placeholder: 'WHAT',

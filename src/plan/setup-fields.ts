@@ -14,10 +14,14 @@ import {
 import { setupStepsCodec } from './codec/setup-steps.ts';
 import { certificateSource, keyPairSource } from './codec/tls.ts';
 import { field } from './field.ts';
+import { chartReach, imageReach, matching } from './reach.ts';
+
+const authReach = matching(/^env:/, 'variable');
+const tlsReach = matching(/(?<=^file:(.*,)?)[^,]+/, 'file');
 
 /** The plan's settings for what is tested. */
 export const setupFields = {
-  topology: field({
+  topology: field('nothing', {
     path: 'setup.topology',
     flag: 'topology',
     placeholder: 'NAME',
@@ -26,7 +30,7 @@ export const setupFields = {
     description: 'the Redis topology to test',
     of: (plan) => plan.setup.topology,
   }),
-  manifests: field({
+  manifests: field('files', {
     path: 'setup.manifests',
     flag: 'manifests',
     placeholder: 'PATH',
@@ -36,7 +40,7 @@ export const setupFields = {
       'your own manifests: a file, a folder, a glob, a kustomization or - for standard input (repeatable)',
     of: ({ setup }) => (setup.render ? null : setup.manifests),
   }),
-  render: field({
+  render: field('parts', {
     path: 'setup.render',
     flag: null,
     placeholder: null,
@@ -45,7 +49,7 @@ export const setupFields = {
     description: 'a command that prints your manifests, and the files to watch',
     of: (plan) => plan.setup.render ?? null,
   }),
-  runRender: field({
+  runRender: field('program', {
     path: 'setup.runRender',
     flag: 'run-render',
     placeholder: null,
@@ -54,7 +58,7 @@ export const setupFields = {
     description: "start the command of the plan's setup.render (not in a plan file)",
     of: () => null,
   }),
-  assumes: field({
+  assumes: field('nothing', {
     path: 'setup.assumes',
     flag: null,
     placeholder: null,
@@ -63,7 +67,7 @@ export const setupFields = {
     description: "what the plan's author assumed about production; each result shows the list",
     of: (plan) => plan.setup.assumes ?? null,
   }),
-  chart: field({
+  chart: field(chartReach, {
     path: 'setup.chart',
     flag: 'chart',
     placeholder: 'CHART',
@@ -73,7 +77,7 @@ export const setupFields = {
       'a Helm chart: a folder, an archive, oci://…, REPO/NAME, a name in --repo, or the file of a Flux, Argo CD or Helmfile release (needs helm on PATH)',
     of: (plan) => plan.setup.chart,
   }),
-  repo: field({
+  repo: field(chartReach, {
     path: 'setup.repo',
     flag: 'repo',
     placeholder: 'URL',
@@ -82,7 +86,7 @@ export const setupFields = {
     description: 'the repository that has the chart',
     of: (plan) => plan.setup.repo ?? null,
   }),
-  chartVersion: field({
+  chartVersion: field('nothing', {
     path: 'setup.chartVersion',
     flag: 'chart-version',
     placeholder: 'VERSION',
@@ -91,7 +95,7 @@ export const setupFields = {
     description: 'version of a remote chart, or a range',
     of: (plan) => plan.setup.chartVersion ?? null,
   }),
-  values: field({
+  values: field('file', {
     path: 'setup.values',
     flag: 'values',
     alias: '-f',
@@ -101,7 +105,7 @@ export const setupFields = {
     description: "the chart's values (repeatable)",
     of: (plan) => plan.setup.values,
   }),
-  set: field({
+  set: field('nothing', {
     path: 'setup.set',
     flag: 'set',
     placeholder: 'KEY=VALUE',
@@ -110,7 +114,7 @@ export const setupFields = {
     description: 'one value of the chart (repeatable)',
     of: (plan) => plan.setup.set ?? [],
   }),
-  setString: field({
+  setString: field('nothing', {
     path: 'setup.setString',
     flag: 'set-string',
     placeholder: 'KEY=VALUE',
@@ -119,7 +123,7 @@ export const setupFields = {
     description: 'one value of the chart that stays a string (repeatable)',
     of: (plan) => plan.setup.setString ?? null,
   }),
-  setFile: field({
+  setFile: field('set-file', {
     path: 'setup.setFile',
     flag: 'set-file',
     placeholder: 'KEY=FILE',
@@ -128,7 +132,7 @@ export const setupFields = {
     description: 'one value of the chart, read from a file (repeatable)',
     of: (plan) => plan.setup.setFile ?? null,
   }),
-  releaseName: field({
+  releaseName: field('nothing', {
     path: 'setup.releaseName',
     flag: 'release-name',
     alias: '--release',
@@ -138,7 +142,7 @@ export const setupFields = {
     description: "name of the chart's release; chooses among the releases of a file",
     of: (plan) => plan.setup.releaseName ?? null,
   }),
-  runHelmfile: field({
+  runHelmfile: field('program', {
     path: 'setup.runHelmfile',
     flag: 'run-helmfile',
     placeholder: null,
@@ -148,7 +152,7 @@ export const setupFields = {
       "start helmfile for a templated Helmfile, which can run the repository's commands (not in a plan file)",
     of: () => null,
   }),
-  helmfileEnvironment: field({
+  helmfileEnvironment: field('nothing', {
     path: 'setup.helmfileEnvironment',
     flag: 'helmfile-environment',
     placeholder: 'NAME',
@@ -157,7 +161,7 @@ export const setupFields = {
     description: 'the environment for which a Helmfile is read',
     of: (plan) => plan.setup.helmfileEnvironment ?? null,
   }),
-  onlyRedis: field({
+  onlyRedis: field('nothing', {
     path: 'setup.onlyRedis',
     flag: 'only-redis',
     placeholder: null,
@@ -167,7 +171,7 @@ export const setupFields = {
       'deploy only Redis and what it depends on, and leave out the rest of the application',
     of: (plan) => plan.setup.onlyRedis ?? null,
   }),
-  include: field({
+  include: field('nothing', {
     path: 'setup.include',
     flag: 'include',
     placeholder: 'KIND/NAME',
@@ -181,7 +185,7 @@ export const setupFields = {
     description: 'with --only-redis, also deploy this object and what it depends on (repeatable)',
     of: (plan) => plan.setup.include ?? null,
   }),
-  dropFields: field({
+  dropFields: field('nothing', {
     path: 'setup.dropFields',
     flag: null,
     placeholder: null,
@@ -190,7 +194,7 @@ export const setupFields = {
     description: 'fields that Kubernetes does not know and the test drops, each as PARENT.FIELD',
     of: (plan) => plan.setup.dropFields ?? null,
   }),
-  images: field({
+  images: field(imageReach, {
     path: 'setup.images',
     flag: 'image',
     input: 'images',
@@ -200,7 +204,7 @@ export const setupFields = {
     description: 'run the same manifests on another image (repeatable)',
     of: (plan) => plan.setup.images,
   }),
-  nodeTimeoutMs: field({
+  nodeTimeoutMs: field('nothing', {
     path: 'setup.nodeTimeout',
     flag: 'node-timeout',
     placeholder: 'DURATION',
@@ -210,7 +214,7 @@ export const setupFields = {
       'node timeout of the shipped manifests (Sentinel: down-after); your own manifests keep theirs',
     of: (plan) => plan.setup.nodeTimeoutMs,
   }),
-  storageClass: field({
+  storageClass: field('nothing', {
     path: 'setup.storageClass',
     flag: 'storage-class',
     placeholder: 'NAME',
@@ -222,7 +226,7 @@ export const setupFields = {
     description: "StorageClass of the shipped manifests' claims",
     of: (plan) => plan.setup.storageClass ?? null,
   }),
-  form: field({
+  form: field('nothing', {
     path: 'setup.form',
     flag: 'form',
     placeholder: 'WHO',
@@ -231,7 +235,7 @@ export const setupFields = {
     description: 'who forms the cluster (self: the manifests)',
     of: (plan) => plan.setup.form,
   }),
-  clusterReplicas: field({
+  clusterReplicas: field('nothing', {
     path: 'setup.clusterReplicas',
     flag: 'cluster-replicas',
     placeholder: 'N',
@@ -240,7 +244,7 @@ export const setupFields = {
     description: 'replicas of each master when the tool forms the cluster',
     of: (plan) => plan.setup.clusterReplicas ?? null,
   }),
-  auth: field({
+  auth: field(authReach, {
     path: 'setup.auth',
     flag: 'auth',
     placeholder: 'SOURCE',
@@ -249,7 +253,7 @@ export const setupFields = {
     description: 'where the password is: env:VARIABLE or secret:NAME/KEY',
     of: (plan) => plan.setup.auth,
   }),
-  authUser: field({
+  authUser: field('nothing', {
     path: 'setup.authUser',
     flag: 'auth-user',
     placeholder: 'NAME',
@@ -259,7 +263,7 @@ export const setupFields = {
       'the ACL user to log in as; the shipped cluster-auth gets it in place of the default user',
     of: (plan) => plan.setup.authUser ?? null,
   }),
-  sentinelAuth: field({
+  sentinelAuth: field(authReach, {
     path: 'setup.sentinelAuth',
     flag: 'sentinel-auth',
     placeholder: 'SOURCE',
@@ -268,7 +272,7 @@ export const setupFields = {
     description: "where the Sentinels' password is, if they have another one",
     of: (plan) => plan.setup.sentinelAuth ?? null,
   }),
-  tls: field({
+  tls: field(tlsReach, {
     path: 'setup.tls',
     flag: 'tls',
     placeholder: '[SOURCE]',
@@ -278,7 +282,7 @@ export const setupFields = {
       'use TLS; where the CA of the servers is: secret:NAME/KEY, file:PATH, or auto (the flag alone): in a Secret that they mount',
     of: (plan) => plan.setup.tls ?? null,
   }),
-  tlsClient: field({
+  tlsClient: field(tlsReach, {
     path: 'setup.tlsClient',
     flag: 'tls-client',
     placeholder: 'SOURCE',
@@ -288,7 +292,7 @@ export const setupFields = {
       'the client certificate, if the servers ask for one: secret:NAME or file:CERTIFICATE,KEY',
     of: (plan) => plan.setup.tlsClient ?? null,
   }),
-  selector: field({
+  selector: field('nothing', {
     path: 'setup.selector',
     flag: 'selector',
     placeholder: 'LABELS',
@@ -297,7 +301,7 @@ export const setupFields = {
     description: 'label selector of the Redis pods',
     of: (plan) => plan.setup.selector,
   }),
-  container: field({
+  container: field('nothing', {
     path: 'setup.container',
     flag: 'container',
     placeholder: 'NAME',
@@ -306,7 +310,7 @@ export const setupFields = {
     description: 'container of the Redis pods that runs the server',
     of: (plan) => plan.setup.container ?? null,
   }),
-  serverPort: field({
+  serverPort: field('nothing', {
     path: 'setup.port',
     flag: 'port',
     placeholder: 'PORT',
@@ -315,7 +319,7 @@ export const setupFields = {
     description: 'port of the Redis servers',
     of: (plan) => plan.setup.port ?? null,
   }),
-  existing: field({
+  existing: field(matching(/^true$/, 'host'), {
     path: 'setup.existing',
     flag: 'existing',
     placeholder: null,
@@ -325,7 +329,7 @@ export const setupFields = {
       'test what already runs in --namespace on your own cluster, instead of deploying it',
     of: (plan) => plan.setup.existing ?? false,
   }),
-  setupSteps: field({
+  setupSteps: field('parts', {
     path: 'setup.steps',
     flag: null,
     placeholder: null,

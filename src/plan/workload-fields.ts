@@ -9,7 +9,7 @@ import { field } from './field.ts';
 
 /** The plan's settings for the load and the page that it requests. */
 export const workloadFields = {
-  workload: field({
+  workload: field('nothing', {
     path: 'workload.name',
     flag: 'workload',
     placeholder: 'NAME',
@@ -18,7 +18,7 @@ export const workloadFields = {
     description: 'what each request does: count, add a job to a queue, or publish a message',
     of: (plan) => plan.load.workload ?? null,
   }),
-  rate: field({
+  rate: field('nothing', {
     path: 'workload.rate',
     flag: 'rate',
     placeholder: 'N',
@@ -27,7 +27,7 @@ export const workloadFields = {
     description: 'requests per second over all keys',
     of: (plan) => plan.load.rate,
   }),
-  requestTimeoutMs: field({
+  requestTimeoutMs: field('nothing', {
     path: 'workload.requestTimeout',
     flag: 'request-timeout',
     placeholder: 'DURATION',
@@ -36,7 +36,7 @@ export const workloadFields = {
     description: 'timeout of one request',
     of: (plan) => plan.load.requestTimeoutMs,
   }),
-  maxInFlight: field({
+  maxInFlight: field('nothing', {
     path: 'workload.maxInFlight',
     flag: 'max-in-flight',
     placeholder: 'N',
@@ -46,7 +46,7 @@ export const workloadFields = {
       'highest number of requests in flight; when it is reached, the generator falls behind',
     of: (plan) => plan.load.maxInFlight,
   }),
-  generators: field({
+  generators: field('nothing', {
     path: 'workload.generators',
     flag: 'generators',
     placeholder: 'N',
@@ -56,7 +56,7 @@ export const workloadFields = {
       'send the load from this many pods in the cluster; they share the rate and the requests in flight',
     of: (plan) => plan.load.generators ?? null,
   }),
-  through: field({
+  through: field('container', {
     path: 'workload.through',
     flag: 'through',
     placeholder: 'SERVICE',
@@ -66,7 +66,7 @@ export const workloadFields = {
       'the built-in app connects only to this Service, such as redis-master, and not to the Sentinels',
     of: (plan) => plan.load.through ?? null,
   }),
-  waitReplicas: field({
+  waitReplicas: field('nothing', {
     path: 'workload.waitReplicas',
     flag: 'wait-replicas',
     placeholder: 'N',
@@ -76,7 +76,7 @@ export const workloadFields = {
       'the built-in app acknowledges a write only when this many replicas have it (WAIT)',
     of: (plan) => plan.load.waitReplicas ?? null,
   }),
-  loadPods: field({
+  loadPods: field('nothing', {
     path: 'workload.pods',
     flag: 'load-pods',
     placeholder: 'N',
@@ -85,7 +85,7 @@ export const workloadFields = {
     description: 'number of pods of the built-in app',
     of: (plan) => plan.load.pods ?? null,
   }),
-  clients: field({
+  clients: field('parts', {
     path: 'workload.clients',
     flag: 'client',
     input: 'clients',
@@ -99,7 +99,7 @@ export const workloadFields = {
       load.clients ??
       (asksForCrash(faults) && isShipped(setup) ? [{ name: 'none', tuned: false }] : null),
   }),
-  probes: field({
+  probes: field('parts', {
     path: 'probes',
     flag: 'probe',
     input: 'probes',
@@ -110,7 +110,7 @@ export const workloadFields = {
       "a URL of a Service, or 'KIND/NAME: COMMAND' in your container, to try through the faults (repeatable)",
     of: (plan) => plan.probes ?? null,
   }),
-  dataBytes: field({
+  dataBytes: field('nothing', {
     path: 'workload.data',
     flag: 'data',
     placeholder: 'SIZE',
@@ -120,7 +120,7 @@ export const workloadFields = {
       'data to write before the load and to verify after each fault, over all shards, such as 64Mi or 4Gi; 0 for none',
     of: (plan) => plan.load.dataBytes ?? null,
   }),
-  dataChurn: field({
+  dataChurn: field('nothing', {
     path: 'workload.dataChurn',
     flag: 'data-churn',
     placeholder: 'RATE',
@@ -129,7 +129,7 @@ export const workloadFields = {
     description: 'keys of that data to rewrite per second during the run, about 1 KiB each',
     of: (plan) => plan.load.dataChurn ?? null,
   }),
-  service: field({
+  service: field('container', {
     path: 'workload.service',
     flag: 'service',
     placeholder: 'NAME',
@@ -138,7 +138,7 @@ export const workloadFields = {
     description: "your own app's Service",
     of: (plan) => plan.load.service,
   }),
-  pattern: field({
+  pattern: field('nothing', {
     path: 'workload.pattern',
     flag: 'pattern',
     placeholder: 'REGEX',
@@ -150,7 +150,7 @@ export const workloadFields = {
     description: "regular expression whose first group is the counter on your own app's page",
     of: (plan) => plan.load.pattern,
   }),
-  port: field({
+  port: field('nothing', {
     path: 'workload.port',
     flag: 'service-port',
     placeholder: 'PORT',
@@ -162,7 +162,7 @@ export const workloadFields = {
     description: "the port of your own app's Service that has the page, by name or number",
     of: (plan) => plan.load.port,
   }),
-  path: field({
+  path: field('container', {
     path: 'workload.path',
     flag: 'path',
     placeholder: 'PATH',
@@ -174,7 +174,7 @@ export const workloadFields = {
     description: "path of your own app's page; 'POST /PATH' where only a POST counts",
     of: (plan) => plan.load.path,
   }),
-  key: field({
+  key: field('nothing', {
     path: 'workload.key',
     flag: 'key',
     placeholder: 'KEY',

@@ -1,10 +1,13 @@
-/** Keeps a fork's programs from the secrets of a GitHub job. */
+/** Proves that a checkout is no fork's, in a GitHub job that has secrets. */
 
+import { existsSync, lstatSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { UsageError } from '../model/errors.ts';
 import { asText, valueAt } from '../model/json-value.ts';
-import { pathKind, readTextOrNull } from './files.ts';
+import { pathKind, readTextOrNull, sha256OfFile } from './files.ts';
 import { runProcess } from './process.ts';
+import { sha256 } from './sha256.ts';
+import { cacheDir } from './state-dir.ts';
 
 /** A fork's job gets no secrets on the first three events, and only a writer starts the others. */
 const safeEvents = [
@@ -14,23 +17,52 @@ const safeEvents = [
 /** Has the proven paths. Our jobs inherit it, and a program that ran may have added files since. */
 const provenVariable = 'REDIS_K8S_CHAOS_OWN_PATHS';
 
-/** The files that chose the programs, and the folders that this command writes to. */
-export const commandPaths = { plans: new Set<string>(), reports: new Set<string>() };
+/** The files that chose the programs, the folders that this command writes to, and its base. */
+export const commandPaths = { plans: new Set<string>(), reports: new Set<string>(), base: '' };
+
+/** Names the folders that may be new. The first reading of a plan can already need the proof. */
+export function expectFolders(report = 'report', base?: string | null): void {
+  commandPaths.reports.add(resolve(report));
+  if (base) commandPaths.base = resolve(base) + sep;
+}
+
+/** Whether this is a job that has secrets although a fork may have started it. */
+export function hasSecrets(): boolean {
+  const event = process.env.GITHUB_EVENT_NAME;
+  return !!event && !safeEvents.includes(event);
+}
+
+/** Lets a later command's proof pass over a file that we wrote, while it has this content. */
+export function recordOutput(path: string): void {
+  if (!hasSecrets()) return;
+  const receipt = receiptOf(path);
+  mkdirSync(dirname(receipt), { recursive: true });
+  writeFileSync(receipt, '');
+}
+
+/** It is outside the checkout, where a fork's artifact could bring its own. */
+function receiptOf(path: string): string {
+  return join(cacheDir(process.env), 'outputs', sha256(realpathSync(path) + sha256OfFile(path)));
+}
 
 /**
  * @param path the folder in which a program starts, or the file that it evaluates
+ * @param why what needs the proof
  * @throws UsageError on a privileged event, unless that path and the plans are the repository's own
  */
-export async function requireOwnCheckout(path: string, signal: AbortSignal): Promise<void> {
-  const event = process.env.GITHUB_EVENT_NAME;
-  if (!event || safeEvents.includes(event)) return;
+export async function requireOwnCheckout(
+  path: string,
+  signal = new AbortController().signal,
+  why = 'the set-up starts a program',
+): Promise<void> {
+  if (!hasSecrets()) return;
   const proven: string[] = JSON.parse(process.env[provenVariable] ?? '[]');
   const paths = new Set([resolve(path), ...commandPaths.plans]);
   for (const one of paths) {
     const doubt = proven.includes(one) ? null : await doubtAbout(one, signal);
     if (doubt !== null) {
       throw new UsageError(
-        `on ${event}, a fork's program could read this job's secrets, so a step's command, a render command, helmfile and a plan's kubeconfig or variables work only from the repository's own unchanged commit, but ${doubt}. Use \`pull_request\``,
+        `${why}. On ${process.env.GITHUB_EVENT_NAME}, that could give this job's secrets to a fork, so it works only from the repository's own unchanged commit, but ${doubt}. Use \`pull_request\``,
       );
     }
   }
@@ -57,12 +89,15 @@ async function doubtAbout(path: string, signal: AbortSignal): Promise<string | n
   return changed === undefined ? null : `${join(root, changed.slice(3))} is changed or added`;
 }
 
-/** A report's file, or the base's checkout inside this one, which is checked through its plan. */
+/** A file that we wrote, or the base's checkout inside this one, which is checked through its plan. */
 function isExpected(statusLine: string, root: string): boolean {
   const path = join(root, statusLine.slice(3));
   return (
     /^(\?\?|!!)/.test(statusLine) &&
     ([...commandPaths.reports].some((folder) => path.startsWith(folder + sep)) ||
+      (lstatSync(path, { throwIfNoEntry: false })?.isFile() === true &&
+        existsSync(receiptOf(path))) ||
+      path === commandPaths.base ||
       (path.endsWith(sep) && [...commandPaths.plans].some((plan) => plan.startsWith(path))))
   );
 }

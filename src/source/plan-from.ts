@@ -3,14 +3,14 @@ import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { findFault, isDrill } from '../fault/catalogue.ts';
 import { UsageError } from '../model/errors.ts';
-import { valuesAt } from '../model/json-value.ts';
 import type { Plan } from '../model/plan.ts';
 import { parsePlan } from '../plan/parse.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import { emptySource } from '../plan/plan-source.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { inputLabel, readInputText } from '../platform/input-text.ts';
-import { commandPaths, requireOwnCheckout } from '../platform/own-checkout.ts';
+import { commandPaths, expectFolders } from '../platform/own-checkout.ts';
+import { guardPath, guardSettings } from './fork-guard.ts';
 
 /**
  * Combines the plan file with flags or inputs into one plan.
@@ -22,6 +22,7 @@ export async function planFrom(
   provider: 'auto' | 'kind',
   signal?: AbortSignal,
 ): Promise<Plan> {
+  expectFolders(flags.values.reportDir);
   const file = planPath === null ? null : await readPlan(planPath, signal);
   const plan = resolvePlan(file, flags, {
     seed: randomInt(2 ** 32),
@@ -34,7 +35,7 @@ export async function planFrom(
       isDrill,
     },
   });
-  commandPaths.reports.add(resolve(plan.reportDir));
+  await guardSettings({ ...flags.values, reportDir: plan.reportDir }, null, signal);
   return plan;
 }
 
@@ -46,10 +47,10 @@ export async function readPlan(path: string, signal?: AbortSignal): Promise<Plan
     );
   }
   commandPaths.plans.add(resolve(path));
+  await guardPath(path, signal);
   const plan = parsePlan(await readInputText(path, 'the plan', signal), inputLabel(path));
-  // A kubeconfig may start a credential plugin, and a variable goes to the plan's own servers.
-  if (plan.values.kubeconfig || valuesAt(plan.values, /^variable$/).length > 0)
-    await requireOwnCheckout('.', signal ?? new AbortController().signal);
+  expectFolders(plan.values.reportDir);
+  await guardSettings(plan.values, path, signal);
   return plan;
 }
 

@@ -578,7 +578,7 @@ test('no other code writes a file', () => {
   ]);
   // These write private copies, caches and state, which nobody is shown.
   const isPrivate =
-    /^(change\/base\/|fix\/replacement\/offer|kube\/helm\/|patch\/draft|platform\/(private-folder|program-download)|provider\/|run\/(client-package|undo)\/|source\/render\/|stored\/failed-run)/;
+    /^(change\/base\/|fix\/replacement\/offer|kube\/helm\/|patch\/draft|platform\/(own-checkout|private-folder|program-download)|provider\/|run\/(client-package|undo)\/|source\/render\/|stored\/failed-run)/;
   expect(filesWith(onHost, writes).filter((file) => !isPrivate.test(file))).toEqual(
     [...output, ...usersFiles].sort(),
   );

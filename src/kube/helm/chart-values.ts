@@ -169,8 +169,9 @@ export async function valueArguments(chart: ChartValues, folder: string): Promis
   return args;
 }
 
+/** A brace would begin a list of other paths. */
 function escapedValue(text: string): string {
-  return text.replaceAll(/[\\,]/g, '\\$&');
+  return text.replaceAll(/[\\,{]/g, '\\$&');
 }
 
 /** Helm reads `--values` as CSV, where a comma in a path would start another path. */

@@ -2,6 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { hasSecrets } from '../../platform/own-checkout.ts';
 import { readChartArchive } from './chart-archive.ts';
 
 const schemaName = 'values.schema.json';
@@ -22,8 +23,9 @@ export function withConfinedSchemas<T>(work: () => Promise<T>): Promise<T> {
   return confinement.run(true, work);
 }
 
+/** They always are in a job whose secrets a fork's chart could ask for. */
 export function areSchemasConfined(): boolean {
-  return confinement.getStore() === true;
+  return confinement.getStore() === true || hasSecrets();
 }
 
 /** The flags for a Helm that renders this folder or archive. What cannot be read is not trusted. */

@@ -6,7 +6,8 @@ import { type Codec, describeGiven, listOf } from './codec.ts';
 /** A version goes into paths and to package managers, so it is an exact one and nothing else. */
 const form = /^([a-z][a-z0-9-]*)(:tuned)?(?:@(v?\d[\w.+-]{0,40}))?$/;
 const expected = 'NAME[:tuned][@VERSION], all, all:tuned or none';
-const keys = ['name', 'options', 'informational'];
+const parts = { name: 'container', options: 'container', informational: 'nothing' } as const;
+const keys = Object.keys(parts);
 
 function fromText(text: unknown): ClientPlan | undefined {
   const [, name, tuned, version] = (typeof text === 'string' && form.exec(text)) || [];
@@ -77,6 +78,7 @@ const client: Codec<ClientPlan> = {
 export function clients(): Codec<readonly ClientPlan[]> {
   return {
     ...listOf(client),
+    parts,
     problem(value) {
       if (!Array.isArray(value)) return null;
       for (const [index, item] of value.entries()) {

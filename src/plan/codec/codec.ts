@@ -3,6 +3,7 @@ import { describeValue } from '../../model/json-value.ts';
 import { parseSizeBytes, sizeArgument, sizePattern } from '../../model/size.ts';
 import { didYouMean, sharingWords } from '../../model/text/suggestion.ts';
 import { parseBoolean } from '../boolean.ts';
+import type { PartsReach } from '../reach.ts';
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
@@ -21,6 +22,8 @@ export interface Codec<T> {
   readonly names: readonly string[] | null;
   /** A wrong value may contain a password, so messages must never repeat it. */
   readonly secret: boolean;
+  /** For a map, or a list of maps: what each key can reach. */
+  readonly parts?: PartsReach | undefined;
   /** For a value with parts: what is wrong, and where in the value; null when nothing is. */
   problem?(value: unknown): {
     readonly path: readonly (string | number)[];

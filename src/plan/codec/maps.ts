@@ -1,5 +1,6 @@
 import { isMap } from '../../model/json-value.ts';
 import { closestName } from '../../model/text/suggestion.ts';
+import type { Reach } from '../reach.ts';
 import { type Codec, describeGiven, type JsonSchema } from './codec.ts';
 
 /** One key of a map in a list. */
@@ -7,6 +8,7 @@ interface MapField<T> {
   /** Its key in the plan file. */
   readonly key: string;
   readonly codec: Codec<T>;
+  readonly reach: Reach;
   readonly description: string;
   /** The value that means the same as leaving the key out. */
   readonly idle?: T;
@@ -82,6 +84,7 @@ export function mapOf<V extends object>(fields: MapFieldsOf<V>, options: MapsOpt
     ...onlyInFiles,
     expected,
     schema: schemaOf(table),
+    parts: Object.fromEntries(table.map(([, { key, reach }]) => [key, reach])),
     fromYaml: (value) => (isMap(value) && problem(value) === null ? read(value) : undefined),
     toYaml: write,
     problem,
@@ -116,6 +119,7 @@ export function stepList<V extends object>(
     ...onlyInFiles,
     expected,
     schema: { type: 'array', minItems: 1, items: one.schema },
+    parts: one.parts,
     fromYaml: (value) =>
       problem(value) === null && Array.isArray(value)
         ? value.flatMap((step) => one.fromYaml(step) ?? [])

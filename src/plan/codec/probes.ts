@@ -6,6 +6,7 @@ import {
 } from '../../model/application/probes/probe.ts';
 import { isMap, type JsonMap } from '../../model/json-value.ts';
 import { didYouMean } from '../../model/text/suggestion.ts';
+import type { Reach } from '../reach.ts';
 import { type Codec, choice, describeGiven, duration, integer, text } from './codec.ts';
 import { type Parsed, parseProbeText, parseUrl, parseWorkload } from './probe-text.ts';
 import { dnsLabel } from './setup.ts';
@@ -124,6 +125,14 @@ const keys = {
 
 type Key = keyof typeof keys;
 type Values = { readonly [K in Key]?: ReturnType<(typeof keys)[K]['codec']['fromYaml']> };
+
+/** A probe's request comes from a pod, and its command runs in one. */
+const parts: Readonly<Record<Key, Reach>> = {
+  ...{ url: 'container', method: 'container', headers: 'container', body: 'container' },
+  ...{ workload: 'container', container: 'container', image: 'container', command: 'container' },
+  ...{ name: 'nothing', expect: 'nothing', status: 'nothing' },
+  ...{ timeout: 'nothing', every: 'nothing', outageBudget: 'nothing' },
+};
 
 const keyNames = Object.keys(keys) as readonly Key[];
 const kindKeys = { url: 'url', exec: 'workload', image: 'image' } as const;
@@ -289,6 +298,7 @@ export function probes(): Codec<readonly GivenProbe[]> {
   return {
     expected: 'a URL or KIND/NAME: COMMAND (in a plan file, a list of these or of maps)',
     schema: { type: 'array', items: { anyOf: [text().schema, map] } },
+    parts,
     fromYaml: read,
     fromText: (value) => (linesOf(value).length > 0 ? read(linesOf(value)) : undefined),
     toYaml: (all) => all.map(toYaml),

@@ -8,16 +8,19 @@ export function renderSettings(): Codec<RenderPlan> {
     {
       command: {
         key: 'command',
+        reach: 'program',
         codec: text(),
         description: "A command for a shell in the checkout's root, which prints the manifests",
       },
       watch: {
         key: 'watch',
+        reach: 'files',
         codec: listOf(text()),
         description: 'The files, folders or globs that decide how production runs Redis',
       },
       sha256: {
         key: 'sha256',
+        reach: 'nothing',
         codec: text(),
         description: 'Written by a run, so that a replay notices another rendering',
       },

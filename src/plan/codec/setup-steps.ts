@@ -1,4 +1,5 @@
 import { type AwaitedObject, chartSettings, type SetupStep } from '../../model/plan.ts';
+import { chartReach } from '../reach.ts';
 import { type Codec, listOf, paths, text } from './codec.ts';
 import { stepList } from './maps.ts';
 import { chartReference, chartValues, chartVersion, dnsLabel, repositoryUrl } from './setup.ts';
@@ -14,39 +15,75 @@ export function setupStepsCodec(): Codec<readonly SetupStep[]> {
     {
       manifests: {
         key: 'manifests',
+        reach: 'files',
         codec: paths(),
         description: 'Manifests to apply: files, folders, globs or kustomizations',
       },
-      chart: { key: 'chart', codec: chartReference, description: 'A Helm chart to install' },
-      repo: { key: 'repo', codec: repositoryUrl, description: 'The repository that has the chart' },
+      chart: {
+        key: 'chart',
+        reach: chartReach,
+        codec: chartReference,
+        description: 'A Helm chart to install',
+      },
+      repo: {
+        key: 'repo',
+        reach: chartReach,
+        codec: repositoryUrl,
+        description: 'The repository that has the chart',
+      },
       chartVersion: {
         key: 'chartVersion',
+        reach: 'nothing',
         codec: chartVersion,
         description: "The chart's version",
       },
-      releaseName: { key: 'releaseName', codec: dnsLabel, description: 'The name of its release' },
+      releaseName: {
+        key: 'releaseName',
+        reach: 'nothing',
+        codec: dnsLabel,
+        description: 'The name of its release',
+      },
       command: {
         key: 'command',
+        reach: 'program',
         codec: text(),
         description:
           'A command for a shell on this host, with KUBECONFIG and NAMESPACE set (kind only)',
       },
       namespace: {
         key: 'namespace',
+        reach: 'nothing',
         codec: dnsLabel,
         description:
           "The step's own namespace; by default the one that its manifests name, or the run's",
       },
-      values: { key: 'values', codec: listOf(text()), description: "The chart's values files" },
-      set: { key: 'set', codec: chartValues(), description: 'Single values of the chart' },
+      values: {
+        key: 'values',
+        reach: 'file',
+        codec: listOf(text()),
+        description: "The chart's values files",
+      },
+      set: {
+        key: 'set',
+        reach: 'nothing',
+        codec: chartValues(),
+        description: 'Single values of the chart',
+      },
       setString: {
         key: 'setString',
+        reach: 'nothing',
         codec: chartValues(),
         description: 'Values that stay strings',
       },
-      setFile: { key: 'setFile', codec: chartValues(), description: 'Values read from files' },
+      setFile: {
+        key: 'setFile',
+        reach: 'set-file',
+        codec: chartValues(),
+        description: 'Values read from files',
+      },
       waitFor: {
         key: 'waitFor',
+        reach: 'nothing',
         codec: listOf(awaitedObject()),
         description:
           "What must be ready before the next step, besides the step's own CustomResourceDefinitions and Deployments",

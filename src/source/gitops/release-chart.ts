@@ -9,8 +9,10 @@ import {
 } from '../../kube/helm/chart-source.ts';
 import type { Helm } from '../../kube/helm/helm-program.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
+import { chartReach, usesOf } from '../../plan/reach.ts';
 import { privateFolder } from '../../platform/private-folder.ts';
 import { runProcess } from '../../platform/process.ts';
+import { guardUses } from '../fork-guard.ts';
 import type { Chart } from '../render/chart.ts';
 import { outsideReference } from '../render/outside-references.ts';
 import type { ChosenRelease } from './choose-release.ts';
@@ -40,6 +42,8 @@ export async function sourceOf(
   if (repo !== undefined) return { chart: name, repo, chartVersion };
   if (release.chart === null) throw new UsageError('it names no chart', { position });
   if (release.isChartLocal) return local(repository.root, release.chart.chart);
+  const uses = usesOf(chartReach, [release.chart.chart, release.chart.repo ?? []]);
+  await guardUses(uses, `the chart of ${position.file}`, position.file);
   return { ...release.chart, chartVersion };
 }
 

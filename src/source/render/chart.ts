@@ -28,6 +28,7 @@ import { rememberChartOrigins } from '../helm/chart-origin.ts';
 import type { ProgramSearch } from './kustomize-program.ts';
 import {
   chartReferences,
+  guardReferences,
   outsideReference,
   packageAdvice,
   refusedLink,
@@ -168,6 +169,7 @@ export async function renderChart(
 
 /** The user names the chart, but a pull request can add a link to it. */
 async function refuseOutsideReferences(given: string): Promise<void> {
+  await guardReferences(given, chartReferences({ path: given }, new Set(), true));
   const chart = await realpath(given);
   // The outermost checkout counts, because a submodule's chart may depend on one beside it.
   const root = checkoutsAround(chart).at(-1);

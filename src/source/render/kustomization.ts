@@ -17,7 +17,7 @@ import { rememberOrigins } from './kustomize-origin.ts';
 import { findKustomize, type ProgramSearch } from './kustomize-program.ts';
 import { chartUsers, referencesOf } from './kustomize-tree.ts';
 import { namedPosition, wordsOf } from './kustomize-words.ts';
-import { manifestReferences, refusedLink } from './outside-references.ts';
+import { guardReferences, manifestReferences, refusedLink } from './outside-references.ts';
 import { type Replacements, replacedGenerators } from './secret-generators.ts';
 
 /** The time limit for a build, ms; it may have to fetch remote bases. */
@@ -44,6 +44,7 @@ export async function buildKustomization(
   search: ProgramSearch,
   isPartial = false,
 ): Promise<KubeObject[]> {
+  await guardReferences(folder, manifestReferences(folder, new Set()), search.signal);
   const root = await realRoot(folder);
   await requireWithinLimits(root, folder);
   const program = await findKustomize(search);

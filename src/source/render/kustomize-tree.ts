@@ -1,6 +1,6 @@
 import { realpath } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { asList, asMap, isMap, type JsonMap } from '../../model/json-value.ts';
+import { asList, asMap, isMap, type JsonMap, valuesAt } from '../../model/json-value.ts';
 import { parseYaml } from '../../model/yaml/document.ts';
 import { pathKind } from '../../platform/files.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
@@ -15,10 +15,19 @@ export interface KustomizeReference {
   readonly path: string;
   /** Whether it is a kustomization whose references are not known. */
   readonly isUnreadable?: boolean;
+  /** Whether it is a kustomization that names a remote base or file, or hides what its plugins name. */
+  readonly mayDownload?: boolean;
 }
 
 const pluginFields = ['generators', 'transformers', 'validators'];
 export const pathFields = ['resources', 'bases', 'components', ...pluginFields];
+/** The keys of a kustomization or a built-in plugin whose files kustomize also takes from a URL. */
+const fileKeys = [
+  /^(crds|configurations|patches(StrategicMerge)?|files|envs?|(additional)?values(Files?)?)$/iu,
+  /^(paths?|\w+FilePath)$/iu,
+];
+/** A URL, or one of Git's short addresses. */
+const remoteBase = /^([^/\s]*[:@]|github\.com)/i;
 
 /**
  * The bases, components and charts of a kustomization, at any depth. A reference is read only after
@@ -41,6 +50,8 @@ export async function* referencesOf(
     const documents = await documentsIn(file);
     if (documents === null) yield { file, kind: 'file', path: file, isUnreadable: true };
     const [fields = {}] = documents ?? [];
+    const download = { file, kind: 'file', path: file, mayDownload: true } as const;
+    if (namesUrl(fields)) yield download;
     const charts = [fields.helmcharts, fields.helmchartinflationgenerator]
       .flatMap(asList)
       .map(fieldsOf);
@@ -56,9 +67,14 @@ export async function* referencesOf(
         const kind = await kindOf(path);
         if (kind !== 'missing' || /^(git::)?file:/i.test(entry))
           yield { file, kind: kind === 'file' ? kind : 'folder', path };
+        const isInline = configures && documentsOf(entry)?.some((one) => one.kind);
+        // A folder of plugins can rewrite their settings.
+        if ((remoteBase.test(entry) && !isInline) || (configures && kind === 'folder'))
+          yield download;
         if (kind === 'folder') yield* referencesOf(path, configures, seen);
         else if (configures) {
           const plugins = kind === 'file' ? await documentsIn(path) : documentsOf(entry);
+          if (plugins?.some(namesUrl) ?? true) yield download;
           const listed = (plugins ?? []).flatMap((one) => [
             one,
             ...asList(one.items).map(fieldsOf),
@@ -71,6 +87,12 @@ export async function* referencesOf(
       }
     }
   }
+}
+
+function namesUrl(fields: JsonMap): boolean {
+  return fileKeys.some((key) =>
+    valuesAt(fields, key).some((one) => /^([^=\n]*=)?https?:/i.test(one)),
+  );
 }
 
 /** The plugin that decrypts files with SOPS (github.com/viaduct-ai/kustomize-sops). */

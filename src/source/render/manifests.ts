@@ -8,6 +8,7 @@ import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { listFolder, pathKind } from '../../platform/files.ts';
 import { inputLabel, readInputText, standardInput } from '../../platform/input-text.ts';
+import { guardPath } from '../fork-guard.ts';
 import { buildKustomization } from './kustomization.ts';
 import type { ProgramSearch } from './kustomize-program.ts';
 import { kustomizationNames } from './kustomize-words.ts';
@@ -121,6 +122,7 @@ async function manifestFiles(paths: readonly string[]): Promise<readonly string[
 }
 
 async function loadFile(file: string, { signal, parsing }: Loading): Promise<KubeObject[]> {
+  await guardPath(file, signal);
   return parseManifests(
     await readInputText(file, 'the manifests', signal),
     inputLabel(file),

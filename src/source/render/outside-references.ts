@@ -3,7 +3,9 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { asList, type JsonMap } from '../../model/json-value.ts';
 import { confinedPath } from '../../platform/confined-path.ts';
 import { listFolder, pathKind } from '../../platform/files.ts';
+import { hasSecrets, requireOwnCheckout } from '../../platform/own-checkout.ts';
 import { runProcess } from '../../platform/process.ts';
+import { guardPath, homesOf } from '../fork-guard.ts';
 import { checkoutsAround } from '../gitops/repository.ts';
 import { documentsIn, fieldsOf, referencesOf } from './kustomize-tree.ts';
 import { kustomizationNames } from './kustomize-words.ts';
@@ -54,6 +56,25 @@ export async function outsideReference(
 }
 
 /**
+ * On an event with secrets, only the repository's own chart or kustomization may look beyond its checkout.
+ * @throws UsageError for any other that does, or that may
+ */
+export async function guardReferences(
+  source: string,
+  references: AsyncIterable<Reference>,
+  signal?: AbortSignal,
+): Promise<void> {
+  // Outside every checkout, it is the workflow's own, or our draft of one that has passed.
+  if (!hasSecrets() || homesOf(source).length === 0) return;
+  for await (const { path, file = path, isUnreadable, mayDownload } of references) {
+    const shown = relative('.', file);
+    await guardPath(path, signal, `${shown} leads outside the checkout`, source);
+    if (isUnreadable || mayDownload)
+      await requireOwnCheckout(path, signal, `${shown} may name a file elsewhere`);
+  }
+}
+
+/**
  * A template can print what its chart links to, and a file that Git ignores often holds credentials.
  * @param roots the real folders to which a link may lead
  * @returns a sentence about the first link that is refused; null when none is
@@ -101,6 +122,7 @@ interface Reference {
   /** The file that names it; left out for a symbolic link and for the source itself. */
   readonly file?: string;
   readonly isUnreadable?: boolean;
+  readonly mayDownload?: boolean;
   /** Only of a symbolic link in a chart: the real folder of that chart. */
   readonly linkOf?: string;
 }

@@ -128,6 +128,28 @@ test.each([
   expect(await job.run('workflow_run', 'own', line)).toMatchObject(expected);
 });
 
+test('a second lint passes over the SARIF file of the first, while it is unchanged', async () => {
+  const job = openJob();
+  job.helmfile('cat redis.yaml');
+  const lint = () =>
+    job.run('workflow_run', 'own', 'lint render.yaml --run-render --sarif a.sarif');
+  expect(await lint()).toMatchObject({ exitCode: 0 });
+  expect(await lint()).toMatchObject({ exitCode: 0 });
+  job.write('a.sarif');
+  expect(await lint()).toMatchObject(refused('a.sarif is changed or added'));
+});
+
+test('an own commit may have the report of an earlier step in the folder of its flag', async () => {
+  const job = openJob();
+  job.write('out/comment.md');
+  const line = 'run render.yaml --report-dir out';
+  expect((await job.run('workflow_run', 'own', line)).said).not.toContain('changed or added');
+  expect(await job.run('workflow_run', 'own', `${line}2`)).toMatchObject({
+    exitCode: 64,
+    said: expect.stringContaining('comment.md'),
+  });
+});
+
 test('a plan from outside the own checkout is refused', async () => {
   const job = openJob();
   job.write('../download/plan.yaml', files['render.yaml']);
