@@ -4,6 +4,7 @@ import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { scriptLibraries } from '../src/model/client/script-libraries.ts';
+import { ownTexts } from '../src/redact/own-texts.ts';
 import { apiDeclarations } from './api-declarations.ts';
 import { licenceNotices } from './licence-notices.ts';
 
@@ -124,6 +125,7 @@ export async function buildEntries(outDir: string): Promise<void> {
       withoutFetch,
       withoutSimdParser,
       withOwnGlobals,
+      withOwnTexts,
     ],
   });
   // Apart, so that a worker thread does not load all of index.cjs.
@@ -245,6 +247,20 @@ const withOwnGlobals: Plugin = {
         'createExporter(root',
         'createExporter({}',
       ),
+    }));
+  },
+};
+
+/** The filter of secrets has to know the tool's own texts, and a release has no src/ to read. */
+const withOwnTexts: Plugin = {
+  name: 'own texts',
+  setup({ onLoad }) {
+    onLoad({ filter: /redact[\\/]own-texts\.ts$/ }, () => ({
+      contents: `let texts;
+export function ownTexts(part) {
+  texts ??= ${JSON.stringify(ownTexts('').toSorted().join('\n'))}.split('\\n');
+  return texts.filter((text) => text.includes(part));
+}`,
     }));
   },
 };

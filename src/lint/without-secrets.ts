@@ -1,5 +1,6 @@
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { carefulPlace, hidingAll } from '../redact/literals.ts';
+import { isOwnWord } from '../redact/own-words.ts';
 import { secretWords } from '../redact/secret-words.ts';
 import type { LintFinding, LintResult } from './result.ts';
 
@@ -12,7 +13,10 @@ export function withoutSecrets<Result extends LintResult>(
   if (findings.length + suppressed.length === 0 && !notes) return result;
   // Rules give the name of a directive in lower case.
   const words = secretWords(objects).flatMap((word) => [word, word.toLowerCase()]);
-  const hide = hidingAll(words.map((value) => ({ value, place: carefulPlace(value) })));
+  const hide = hidingAll(
+    words.map((value) => ({ value, place: carefulPlace(value) })),
+    isOwnWord,
+  );
   const shown = ({ fix: { snippet, ...fix }, ...finding }: LintFinding): LintFinding => ({
     ...finding,
     message: hide(finding.message),

@@ -3,6 +3,7 @@ import { cachedByObject } from '../model/collections.ts';
 import { asMap } from '../model/json-value.ts';
 import { cachedByText } from '../model/text/text-cache.ts';
 import { documentTexts } from '../model/yaml/document.ts';
+import { exceptOwnWords } from '../redact/own-words.ts';
 import type { Redact } from '../redact/redact.ts';
 import { isSecretLine, secretNodes } from '../redact/secret-lines.ts';
 import type { SplitSource } from '../source/select/left-out.ts';
@@ -125,8 +126,9 @@ function quoted(path: string): string {
   return escaped === path && !path.includes(' ') ? path : `"${escaped}"`;
 }
 
+/** The lines that stay or go are the user's. We composed the added ones, perhaps with a part of theirs. */
 function diffLines(before: string, after: string, redact: Redact): readonly Line[] {
-  const [old, now] = [linesOf(before, ' ', redact), linesOf(after, '+', redact)];
+  const [old, now] = [linesOf(before, ' ', redact), linesOf(after, '+', exceptOwnWords(redact))];
   const texts = (lines: readonly Line[]) => lines.map(({ text }) => text);
   return alignment(texts(old), texts(now)).reduceRight(
     (lines, { start, removed, newStart, added }) => {

@@ -6,6 +6,7 @@ import { isInFiles, isShipped, type Plan } from '../model/plan.ts';
 import type { ReportedSettings } from '../model/setting-rules.ts';
 import { type Finding, isFailure, isGuess } from '../model/verdict/finding.ts';
 import type { PatchReport } from '../model/verdict/fix.ts';
+import { exceptOwnWords } from '../redact/own-words.ts';
 import type { Redact } from '../redact/redact.ts';
 import type { Proposal } from '../remedy/remedy.ts';
 import type { BriefFacts } from '../report/brief.ts';
@@ -139,7 +140,9 @@ async function patchIn(
     const isOwn = own !== undefined && first.correction === change.correction;
     return {
       cause,
-      summary: redact(withUntested(change.correction.title ?? first.title, [change])),
+      summary: exceptOwnWords(redact)(
+        withUntested(change.correction.title ?? first.title, [change]),
+      ),
       ...(isOwn && writtenFix([change], redact)),
     };
   });

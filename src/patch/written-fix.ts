@@ -3,6 +3,7 @@ import { chartOriginOf } from '../kube/manifest-source.ts';
 import { isMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { type Fix, type Snippet, yaml } from '../model/verdict/fix.ts';
+import { exceptOwnWords } from '../redact/own-words.ts';
 import type { Redact } from '../redact/redact.ts';
 import { withCautions } from '../remedy/cautions.ts';
 import type { Goal } from '../remedy/goal.ts';
@@ -78,7 +79,7 @@ export function writtenFix(
           : { ...snippet, text: `# in ${at.file}\n${snippet.text}` },
       );
   }
-  if (parts.some(({ text }) => showsSecret(text, redact))) return { place };
+  if (parts.some(({ text }) => showsSecret(text, exceptOwnWords(redact)))) return { place };
   const order =
     parts.length > 1
       ? ['# make these edits in order; line numbers count the edits before them']

@@ -89,7 +89,7 @@ function* repeats(message: string, values: Iterable<string>): Generator<Span> {
 }
 
 /** The parts of a message that its redacted form lacks. */
-function* marked(message: string, redacted: string): Generator<Span> {
+export function* marked(message: string, redacted: string): Generator<Span> {
   const [first = '', ...pieces] = redacted.split(redactionMark);
   let start = message.startsWith(first) ? first.length : 0;
   for (const [index, piece] of pieces.entries()) {

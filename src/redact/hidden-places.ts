@@ -29,6 +29,7 @@ export interface HiddenPlace extends Origin {
 export interface Judged {
   readonly places: readonly HiddenPlace[];
   readonly known: Known;
+  readonly servers: RedisParts['servers'];
   /** The settings and scripts of Redis, which stay readable. */
   readonly redisTexts: readonly string[];
 }
@@ -53,6 +54,7 @@ export function judgeValues(objects: readonly KubeObject[]): Judged {
       .filter(({ value, shown }) => shown !== value)
       .map(({ isOfRedis: _, ...place }) => place),
     known,
+    servers: parts.servers,
     redisTexts: readable.map(({ value }) => value),
   };
 }

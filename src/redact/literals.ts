@@ -9,6 +9,7 @@ import {
   type Place,
   replaceSpans,
   type Sought,
+  type Span,
 } from './matcher.ts';
 import { vocabularyOf } from './words.ts';
 
@@ -48,7 +49,14 @@ export function inAllForms(value: string, place: Place): readonly Sought[] {
   ];
 }
 
-export function hidingAll(sought: readonly Sought[]): (text: string) => string {
+/** Finds the values, apart from the places where they may stay. */
+export function finder(sought: readonly Sought[]) {
   const find = matcher(sought);
-  return (text) => replaceSpans(text, find(text), () => redactionMark);
+  return (text: string, stays?: Place): readonly Span[] =>
+    find(text).filter(({ start, end }) => !stays?.(text, start, end));
+}
+
+export function hidingAll(sought: readonly Sought[], stays?: Place): (text: string) => string {
+  const find = finder(sought);
+  return (text) => replaceSpans(text, find(text, stays), () => redactionMark);
 }

@@ -5,8 +5,10 @@ import { redactByPattern } from '../model/text/secret-patterns.ts';
 import type { Filter } from '../platform/outlet.ts';
 import { hideRequestSecrets } from './command-secrets.ts';
 import { mapFields, sentenceFields } from './event-fields.ts';
-import { alone, carefulPlace, inAllForms, usualPlace } from './literals.ts';
+import { hideRefusedLines, shownDirective } from './invalid-directives.ts';
+import { alone, carefulPlace, finder, inAllForms, usualPlace } from './literals.ts';
 import { matcher, replaceSpans } from './matcher.ts';
+import { exceptOwnWords, inOwnPhrase, isOwnWord } from './own-words.ts';
 import type { Secrets } from './secrets.ts';
 import { redactWeak } from './weak-passwords.ts';
 
@@ -23,9 +25,10 @@ export function redactor(secrets: Secrets): Redact {
   return filterFor(secrets).foreign;
 }
 
-export function filterFor({ anywhere, asWords, weak = [], unknown = [] }: Secrets): Filter {
+export function filterFor(secrets: Secrets): Filter {
+  const { anywhere, asWords, weak = [], unknown = [], invalid = [] } = secrets;
   const certain = new Set(anywhere);
-  const find = matcher([
+  const find = finder([
     ...anywhere.flatMap((value) => inAllForms(value, usualPlace(value))),
     ...asWords.flatMap((value) => inAllForms(value, alone)),
     ...unknown.flatMap((value) =>
@@ -33,20 +36,32 @@ export function filterFor({ anywhere, asWords, weak = [], unknown = [] }: Secret
     ),
   ]);
   const mark = () => redactionMark;
-  const hideWeak = redactWeak(weak);
-  const foreign: Redact = (given) => {
+  const isOwnPhrase = inOwnPhrase(anywhere);
+  const [hideWeak, hideWeakInOwn] = [redactWeak(weak), redactWeak(weak, inOwnPhrase())];
+  const findLines = matcher(invalid.map((value) => ({ value, place: alone })));
+  const hideLines: Redact = (text) =>
+    replaceSpans(text, findLines(text), ({ value }) => shownDirective(value));
+  const hideValues: Redact = (given) => {
     // The other values come after the patterns, because one may be a part of a password.
-    const spans = find(given);
+    const spans = find(given, isOwnPhrase);
     const early = spans.filter(({ start, end }) => endsValue.test(given.slice(start, end)));
     const whole = replaceSpans(given, early, mark);
     const text = hideRequestSecrets(hideWeak(redactByPattern(whole)));
-    return text === whole ? replaceSpans(given, spans, mark) : replaceSpans(text, find(text), mark);
+    return text === whole
+      ? replaceSpans(given, spans, mark)
+      : replaceSpans(text, find(text, isOwnPhrase), mark);
   };
-  return { foreign, own: (text) => hideWeak(replaceSpans(text, find(text), mark)) };
+  const hideInOwn: Redact = (text) =>
+    hideWeakInOwn(replaceSpans(text, find(text, isOwnWord), mark));
+  return {
+    foreign: (text) => hideRefusedLines(hideValues(hideLines(text))),
+    own: (text) => hideInOwn(hideLines(text)),
+  };
 }
 
 /** Redacts the event's sentences. Its other fields are evidence and stay as they are. */
-export function redactEvent<E extends EventBody>(event: E, redact: Redact): E {
+export function redactEvent<E extends EventBody>(event: E, ofLogs: Redact): E {
+  const redact = event.kind === 'note' ? exceptOwnWords(ofLogs) : ofLogs;
   const hideWords: Redact =
     event.kind === 'probe-tries' ? (text) => hideSecretsOfUrls(redact(text)) : redact;
   const hide: Redact = (text) => keepingClasses(text, hideWords);

@@ -5,6 +5,7 @@ import { spelledPasswords } from '../source/server/passwords.ts';
 import { withoutComments } from '../source/server/texts.ts';
 import { scriptSecrets, withSedBreaks } from './command-secrets.ts';
 import { judgeValues } from './hidden-places.ts';
+import { invalidLines, invalidValues } from './invalid-directives.ts';
 import { loggedValues } from './logged-values.ts';
 import { scriptTokens } from './random-tokens.ts';
 import { secretEntries, secretWords } from './secret-words.ts';
@@ -27,6 +28,8 @@ export interface Secrets {
    * tokens in Redis's scripts. There may be thousands.
    */
   readonly unknown?: readonly string[];
+  /** The servers' lines that are no valid directives, of which only the name and keywords show. */
+  readonly invalid?: readonly string[];
 }
 
 const minAnywhereLength = 4;
@@ -85,8 +88,13 @@ export function secretsOf(
     .flatMap((text) => text.trim().split(/\s+/))
     // Redis takes a word that looks like an option for a directive, and quotes that in lower case.
     .flatMap((word) => (word.startsWith('--') ? [word, word.slice(2).toLowerCase()] : word));
+  const invalid = invalidLines(judged.servers);
   const tokens = [
     ...parts,
+    // A port, a host or a path explains other failures.
+    ...invalid
+      .flatMap(invalidValues)
+      .filter((value) => !isNumber(value) && !(/[./]/.test(value) && judged.known.isName(value))),
     ...scriptTokens(judged.redisTexts, judged.known),
     ...secretWords(objects, [...entries, ...files]),
   ];
@@ -96,6 +104,7 @@ export function secretsOf(
     asWords: unique.filter(isWord),
     ...(weak.length > 0 && { weak }),
     ...(unknown.length > 0 && { unknown }),
+    ...(invalid.length > 0 && { invalid }),
   };
 }
 

@@ -24,8 +24,14 @@ const nameBefore = new RegExp(String.raw`(?<=(?<![\w.-])([\w.-]{1,253})${separat
 const nameAfter = /["']?\n\s*name: ([\w.-]+)\n/y;
 
 /** Hides such passwords where they follow a name that shows what they are, also on the next line. */
-export function redactWeak(passwords: readonly WeakPassword[]): (text: string) => string {
-  return hidingAll(passwords.map(({ value, after }) => ({ value, place: besideName(after) })));
+export function redactWeak(
+  passwords: readonly WeakPassword[],
+  stays?: Place,
+): (text: string) => string {
+  return hidingAll(
+    passwords.map(({ value, after }) => ({ value, place: besideName(after) })),
+    stays,
+  );
 }
 
 function besideName(own: readonly string[]): Place {

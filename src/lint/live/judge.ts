@@ -15,6 +15,7 @@ import { isSettingRule, type ReportedSettings, sentinelReport } from '../../mode
 import { firstFew } from '../../model/text/quantity.ts';
 import { shellWord } from '../../model/text/shell-word.ts';
 import { hiding } from '../../redact/filter.ts';
+import { exceptOwnWords } from '../../redact/own-words.ts';
 import type { Redact } from '../../redact/redact.ts';
 import { answeredVersion, changedDefaults, hasDefault } from '../../redis/versions.ts';
 import { serverRules } from '../catalogue.ts';
@@ -209,7 +210,10 @@ async function lintDeclared(
     const { place } = fix;
     if (!rule || !place || !isSettingRule(id) || known.has(`${id} ${place.object}`)) return [];
     // A snippet may quote the server's command.
-    const snippet = fix.snippet && { ...fix.snippet, text: redact(fix.snippet.text) };
+    const snippet = fix.snippet && {
+      ...fix.snippet,
+      text: exceptOwnWords(redact)(fix.snippet.text),
+    };
     return {
       id,
       severity: rule.severity === 'error' ? ('error' as const) : ('warning' as const),

@@ -7,6 +7,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redisConf, type Snippet, sentinelConf } from '../../model/verdict/fix.ts';
 import { lineAt } from '../../patch/edits.ts';
 import { versionsByDirective } from '../../redis/versions.ts';
+import { shownDirective } from '../../redact/invalid-directives.ts';
 import { type LineGoal, refTo } from '../../remedy/goal.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { declaredPodNames } from '../../source/parts/declared-pods.ts';
@@ -171,7 +172,9 @@ export const refusedConfigRules: readonly LintRule[] = [
         .filter(({ index }) => index >= 0);
       const [first] = found;
       if (first === undefined) return null;
-      const names = [...new Set(found.map(({ directive }) => directive.name))].join(', ');
+      const names = [...new Set(found.map(({ directive }) => shownDirective(directive.name)))].join(
+        ', ',
+      );
       const goals = found.flatMap(({ directive, index }) => commentAbove(directive, index) ?? []);
       return {
         origin: first.directive.origin,

@@ -39,8 +39,6 @@ const patterns: readonly RegExp[] = [
     String.raw`(\b(?:requirepass|masterauth|primaryauth|sentinel-pass|tls-key-file-pass|tls-client-key-file-pass)\b(?:\\{0,3}["'])?(?:[ \t]*(?:${assigns}|,)[ \t]*|[ \t]+))${prose}${notReference}${value}`,
     'gi',
   ),
-  // Redis quotes a config line that it rejects, which may be a misspelt password directive.
-  /(>>> '(?:req\w*|\w*(?:pas|auth)\w*)[ \t]+)(?!"?\*{3,}"?')(.+)(?=')/gi,
   // Redis refuses a misspelt directive and logs its line, and the password is real all the same.
   new RegExp(
     String.raw`((?<![\w./-])(?:--)?(?:${['requirepass', 'masterauth', 'primaryauth'].map(misspelt).join('|')})[ \t]+)${prose}${notReference}${value}`,

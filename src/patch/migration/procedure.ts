@@ -3,6 +3,7 @@
 import { rolloutObstacle } from '../../fault/pods/rolling-restart.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import { hiding } from '../../redact/filter.ts';
+import { exceptOwnWords } from '../../redact/own-words.ts';
 import type { Redact } from '../../redact/redact.ts';
 import type { Hazard } from '../../remedy/remedy.ts';
 import { namedNamespace } from '../../remedy/workload.ts';
@@ -119,7 +120,7 @@ export function migrationFor(input: MigrationInput): Migration | null {
   return {
     workloads: atRisk.map(({ name }) => name),
     reasons: [
-      ...new Set(risks.map(({ reason }) => input.redact(reason))),
+      ...new Set(risks.map(({ reason }) => exceptOwnWords(input.redact)(reason))),
       ...(overlays ? [ofOverlays] : []),
     ],
     traps: [...new Set(traps.filter((trap) => trap !== undefined))],

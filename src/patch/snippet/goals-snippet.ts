@@ -1,6 +1,7 @@
 /** Prints what goals change in the rendered objects. */
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Snippet } from '../../model/verdict/fix.ts';
+import { exceptOwnWords } from '../../redact/own-words.ts';
 import type { Redact } from '../../redact/redact.ts';
 import { yamlLines } from '../../remedy/fields.ts';
 import { type Goal, variableMark } from '../../remedy/goal.ts';
@@ -48,7 +49,7 @@ function hasSecret(text: string, redact: Redact): boolean {
   const known = tested.get(redact) ?? new Map<string, boolean>();
   // The redaction takes our placeholder, and a variable in an ACL rule, for passwords.
   const plain = text.replaceAll(/(?<=[\s>])PASSWORD\b|">\$\w+"/g, '$(PASSWORD)');
-  const shows = known.get(text) ?? showsSecret(plain, redact);
+  const shows = known.get(text) ?? showsSecret(plain, exceptOwnWords(redact));
   tested.set(redact, known.set(text, shows));
   return shows;
 }

@@ -18,6 +18,7 @@ import { planField, planFieldIds } from '../../plan/fields.ts';
 import { flagWords } from '../../plan/format.ts';
 import type { PlanFieldId } from '../../plan/plan-values.ts';
 import { isOutside } from '../../platform/files.ts';
+import { exceptOwnWords } from '../../redact/own-words.ts';
 import type { Redact } from '../../redact/redact.ts';
 import { oneServer } from '../../remedy/workload.ts';
 import type { BriefFacts } from '../../report/brief.ts';
@@ -86,7 +87,7 @@ export function briefFacts(
       patchLint?.briefFindings(objects, report.plan.setup.selector, report.faults.length > 0) ?? []
     ).map((one) => ({
       ...one,
-      message: redact(one.message),
+      message: exceptOwnWords(redact)(one.message),
     })),
     keep: [
       'the plan',

@@ -14,6 +14,7 @@ import {
   sentinelReport,
 } from '../../model/setting-rules.ts';
 import type { NodeView } from '../../model/view.ts';
+import { exceptOwnWords } from '../../redact/own-words.ts';
 import type { Redact } from '../../redact/redact.ts';
 import type { ProposedFinding } from '../../remedy/remedy.ts';
 import { resourcePlace } from '../../source/places.ts';
@@ -52,7 +53,7 @@ export function recordSettingFindings(
         continue;
       record({
         kind: 'setting-finding',
-        finding: redacted(finding, redact),
+        finding: redacted(finding, exceptOwnWords(redact)),
         ...(finding.isLinted && { isLinted: true }),
       });
     }

@@ -1,4 +1,5 @@
 import type { PhaseName } from '../../model/event/lifecycle.ts';
+import { exceptOwnWords } from '../../redact/own-words.ts';
 import type { Redact } from '../../redact/redact.ts';
 
 /** A wait with a deadline, as the user sees it. */
@@ -30,7 +31,8 @@ export interface Progress {
 }
 
 /** For the terminal and the job's log. */
-export function redactProgress(progress: Progress, redact: Redact): Progress {
+export function redactProgress(progress: Progress, ofLogs: Redact): Progress {
+  const redact = exceptOwnWords(ofLogs);
   return {
     phase: (label, name) => progress.phase(label, name),
     say: (text, tone) => progress.say(redact(text), tone),

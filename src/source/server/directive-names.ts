@@ -1,5 +1,5 @@
 import { editDistance } from '../../model/text/suggestion.ts';
-import { listedUpTo, versionsByDirective } from '../../redis/versions.ts';
+import { backportedOptions, listedUpTo, versionsByDirective } from '../../redis/versions.ts';
 
 const newest = Object.entries(listedUpTo).map((version) => version.join(' '));
 /** The directives of both families, without short words such as `port`, which other programs have. */
@@ -14,6 +14,11 @@ const isCommon = new Set(commonDirectives);
 
 export function isCommonDirective(name: string): boolean {
   return isCommon.has(name);
+}
+
+/** Whether some version knows the name. */
+export function isDirective(name: string): boolean {
+  return versionsByDirective.has(name) || backportedOptions.includes(name);
 }
 
 /** The common directive that an unknown name is one edit away from. */
