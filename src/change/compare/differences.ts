@@ -11,6 +11,7 @@ import { isComparison } from '../../lint/catalogue.ts';
 import { asMap, asText, fieldAt, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { hideSecretsOfUrls, redactionMark } from '../../model/text/hidden-values.ts';
+import { secretSetting } from '../../model/text/password-names.ts';
 import type { Place } from '../../model/verdict/fix.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { alignment } from '../../patch/alignment.ts';
@@ -20,7 +21,7 @@ import { hiding } from '../../redact/filter.ts';
 import { secretNodes } from '../../redact/secret-lines.ts';
 import { leavesOf } from '../../source/gitops/values.ts';
 import { allObjects } from '../../source/select/left-out.ts';
-import { isCommonDirective } from '../../source/server/directive-names.ts';
+import { isCommonDirective, isDirective } from '../../source/server/directive-names.ts';
 import type { Source } from '../../source/source.ts';
 import type { ChangeFinding, Difference } from '../result.ts';
 
@@ -64,9 +65,8 @@ export async function differencesOf(
   return rows.map((row) => {
     const { object, path, line } = row;
     const isWhole = path.length === 0;
-    const substitute = isWhole ? 'present' : isSecret(row) ? redactionMark : null;
-    const shown = (value: unknown) =>
-      value === undefined ? null : (substitute ?? displayValue(value, row));
+    const display = isWhole ? () => 'present' : isSecret(row) ? hiddenValue : displayValue;
+    const shown = (value: unknown) => (value === undefined ? null : display(value, row));
     const isGone = isWhole && row.after === undefined;
     return {
       field: fieldText(row),
@@ -198,6 +198,19 @@ function displayValue(value: unknown, row: Row): string {
   const changed = settingIn(row.before) === settingIn(row.after) ? undefined : settingIn(line);
   const shown = isFree ? (changed ?? '(text)') : line;
   return shown.length > maxValueLength ? `${shown.slice(0, maxValueLength)}…` : shown;
+}
+
+/** A directive keeps its name. Only a line of a file starts with one; a password might as well. */
+function hiddenValue(value: unknown, { line }: Row): string {
+  const words =
+    typeof value === 'string' ? (value.toLowerCase().match(/\w\S*(?=\s+\S)/g) ?? []) : [];
+  const name = words
+    .map((word, at) => (word === 'sentinel' ? `${word} ${words[at + 1]}` : word))
+    .find(
+      (one, at) =>
+        isDirective(one) && (secretSetting.test(one) || (at === 0 && line !== undefined)),
+    );
+  return name ? `${name} ${redactionMark}` : redactionMark;
 }
 
 /** A value is secret by the rules that keep a line out of a patch. */

@@ -70,7 +70,7 @@ test.each<[string, (value: string) => string]>([
   ],
 ])('a changed secret in %s is hidden', async (_, write) => {
   const { summary, log } = await pullRequest(files(write('walrus')), files(write('pelican')));
-  expect(log).toContain('****** → ******');
+  expect(log).toMatch(/\*{6} → (?:requirepass |user )?\*{6}/);
   expect(summary + log).not.toMatch(/walrus|pelican/);
 });
 

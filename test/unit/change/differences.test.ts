@@ -48,3 +48,23 @@ test('an argument that only moves is one difference', async () => {
     { field: 'containers.kv.args', before: '(text)', after: 'moved to position 1' },
   ]);
 });
+
+test.each([
+  ['masterauth hunterN', 'masterauth ******'],
+  ['user app on >hunterN ~*', 'user ******'],
+  ['sentinel auth-pass main hunterN', 'sentinel auth-pass ******'],
+  ['echo "requirepass hunterN" >> f', 'requirepass ******'],
+  ['PASSWORD=hunterN', '******'],
+])('a change of the secret in %s is shown as %s', async (line, shown) => {
+  const [base, head] = ['2', '3'].map((number) => source(line.replace('N', number)));
+  expect(await differencesOf(base, head, [[], []])).toMatchObject([
+    { before: shown, after: shown },
+  ]);
+});
+
+test('a passphrase that starts like a directive is hidden as a whole', async () => {
+  const [base, head] = ['save the whales', 'save the otters'].map((password) => ({
+    objects: [{ kind: 'Secret', metadata: { name: 'kv' }, stringData: { password } }],
+  }));
+  expect(await differencesOf(base, head, [[], []])).toMatchObject([{ after: '******' }]);
+});
