@@ -138,7 +138,11 @@ function runProcess(): void {
   void main(process.argv.slice(2))
     .catch(exitCodeOf)
     .finally(() => flushOutput(abort.signal))
-    .then((code) => exitProcess(code === 0 && lostOutput() !== null ? exitCodes.error : code));
+    .then(async (code) => {
+      const lost = await lostOutput();
+      if (lost) printError(lost, 'the output could not be written: ');
+      exitProcess(lost ? Math.max(code, exitCodes.error) : code);
+    });
 }
 
 if (process.argv[2] === agentArgument) {

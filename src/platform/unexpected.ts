@@ -1,4 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { fstatSync, writeFileSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
 import { InfrastructureError } from '../model/errors.ts';
 import { exitProcess } from './exit.ts';
 import { printError, printForeign, verbatim } from './outlet.ts';
@@ -25,17 +27,28 @@ export function healWhenUnexpected(end: (error: InfrastructureError) => void): v
 /**
  * Ignores failures to write output, when a full disk or a reader that went away (`| head`) causes
  * them. The run must go on to its end, because it has things to heal.
- * @returns a function that tells what output was lost, other than to a reader that wanted no more;
+ * @returns a function that tells why output was lost, other than to a reader that wanted no more;
  * null when none was
  */
-export function outliveOutput(): () => Error | null {
+export function outliveOutput(): () => Promise<Error | null> {
   let lost: Error | null = null;
   for (const stream of [verbatim.stdout, verbatim.stderr]) {
+    // Node's own stream for a file does not notice that the disk took only a part of a chunk.
+    if (fstatSync(stream.fd).isFile())
+      stream._write = (chunk, _, done) => {
+        try {
+          writeFileSync(stream.fd, chunk);
+          done();
+        } catch (error) {
+          done(error as Error);
+        }
+      };
     stream.on('error', (error: NodeJS.ErrnoException) => {
       if (error.code !== 'EPIPE') lost ??= error;
     });
   }
-  return () => lost;
+  // A stream reports its error only after the present task.
+  return () => setImmediate().then(() => lost);
 }
 
 /** Only the stack frames, for a bug report, because the message may contain text of others. */
