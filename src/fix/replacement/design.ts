@@ -14,7 +14,7 @@ import { redisPort, sentinelPort } from '../../source/server/signs.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
 import { imageVersionOf, isAtLeast } from '../../source/server/version.ts';
 import { type Adaptation, adapted, configName, ownLabel } from './adapt.ts';
-import { cautionsOn, droppedParts, notesOn } from './differences.ts';
+import { cautionsOn, clientsOfRemoved, droppedParts, notesOn } from './differences.ts';
 import {
   keptServices,
   type OldSetup,
@@ -36,6 +36,8 @@ export interface Design {
   /** The user's other objects, and for the run a Secret with a password that the files spell out. */
   readonly rest: readonly KubeObject[];
   readonly dropped: readonly string[];
+  /** The clients of the Services that go. */
+  readonly clients: readonly string[];
   /** What would lose data in the move. */
   readonly cautions: readonly string[];
   /** What the owner has to do or to check. */
@@ -79,6 +81,7 @@ export function designReplacement(old: OldSetup, shipped: string, redact: Redact
     replaced,
     rest: [...index.objects.filter((one) => !replaced.includes(one)), ...login.forRun],
     dropped: droppedParts(old, to, [...new Set(names)]),
+    clients: clientsOfRemoved(old, to, replaced),
     cautions: cautionsOn(old, parseManifests(text, replacementFile)),
     notes: [...login.notes, ...notesOn(old, to)],
   };

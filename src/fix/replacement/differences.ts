@@ -4,6 +4,7 @@ import { deletingPolicy } from '../../lint/rules/missing-claims.ts';
 import { subjectsOf } from '../../lint/subject.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { namesHost } from '../../source/routes/hosts.ts';
 import { redisPort } from '../../source/server/signs.ts';
 import { imageVersionOf, refusesDataOf } from '../../source/server/version.ts';
 import type { Adaptation } from './adapt.ts';
@@ -66,6 +67,25 @@ export function droppedParts(
       ? ['any setting that a script writes, or that is in a missing file']
       : []),
   ];
+}
+
+/** The workloads that stay, and name a Service that goes. A run tries only routes to the tested Redis. */
+export function clientsOfRemoved(
+  { index }: OldSetup,
+  to: Adaptation,
+  replaced: readonly KubeObject[],
+): string[] {
+  const kept = [to.peers, ...to.objects.map(({ metadata }) => metadata.name)];
+  const removed = replaced.filter(
+    ({ kind, metadata }) => kind === 'Service' && !kept.includes(metadata.name),
+  );
+  return index.workloads
+    .filter((workload) => !replaced.includes(workload))
+    .flatMap((workload) =>
+      removed
+        .filter(({ metadata }) => namesHost(index, workload, [metadata.name]))
+        .map((service) => `${objectName(workload)} names ${objectName(service)}, which goes`),
+    );
 }
 
 /** What would lose data in the move, although the owner follows its steps. */

@@ -75,7 +75,11 @@ export async function offerReplacement(
     reportDir: trial.reportDir,
     replaces: design.replaced.map(objectName),
     dropped: design.dropped,
-    clients: [...clientsToChange(trial), ...ofClients.map(({ observed }) => observed)],
+    clients: [
+      ...design.clients,
+      ...clientsToChange(trial),
+      ...ofClients.map(({ observed }) => observed),
+    ],
     notes: design.notes,
   };
 }

@@ -18,12 +18,15 @@ import { namedObjects } from '../../source/select/named-objects.ts';
 import { declaredPorts, selectedBy } from '../../source/select/pod-selectors.ts';
 import { supportingWorkloads } from '../../source/select/supporting-workloads.ts';
 import { likelyLines } from '../../source/server/likely.ts';
-import { settingValue } from '../../source/server/server.ts';
+import { serversOf, settingValue } from '../../source/server/server.ts';
 import type { Source } from '../../source/source.ts';
 
 export interface OldSetup {
   readonly kind: 'sentinel' | 'cluster';
+  /** Also has what `--only-redis` left out. */
   readonly index: SourceIndex;
+  /** The objects that a run deploys. */
+  readonly tested: readonly KubeObject[];
   /** The servers and the Sentinels. */
   readonly sides: readonly Side[];
   /** The data server with the most memory, or else the most pods. Its sizes and settings count. */
@@ -45,7 +48,8 @@ export function readOldSetup(source: Source, selector: string | null): OldSetup 
   const sentinel = sides.find(({ facts }) => facts.kind === 'sentinel');
   if (!data || isHardened(data.server) || !(sentinel || isCluster(data))) return null;
   const index = indexWhole(source);
-  return { kind: sentinel ? 'sentinel' : 'cluster', index, sides, data, sentinel };
+  const kind = sentinel ? 'sentinel' : 'cluster';
+  return { kind, index, tested: source.objects, sides, data, sentinel };
 }
 
 /** The servers that follow no master, beside Sentinels that are known to watch another. */
@@ -170,10 +174,16 @@ export function keptServices(
 /** Proxies, labellers and whatever forms the old set-up. */
 export function helpersOf(old: OldSetup): readonly KubeObject[] {
   const ports = old.sides.map(({ facts }) => facts.port);
-  return supportingWorkloads(old.index, { servers: workloadsOf(old), neighbours: [], ports });
+  const servers = workloadsOf(old);
+  const neighbours = serversOf(old.index.objects)
+    .map(({ workload }) => workload)
+    .filter((one) => !servers.includes(one));
+  return supportingWorkloads(old.index, { servers, neighbours, ports }).filter((one) =>
+    old.tested.includes(one),
+  );
 }
 
-/** The old workloads, with what exists only for them. Claims and Secrets are never among these. */
+/** The tested workloads, with what exists only for them. Claims and Secrets are never among these. */
 export function replacedObjects(old: OldSetup): readonly KubeObject[] {
   const { index } = old;
   const workloads = [...workloadsOf(old), ...helpersOf(old)];
@@ -183,7 +193,9 @@ export function replacedObjects(old: OldSetup): readonly KubeObject[] {
     ...workloads,
     ...namedBy(workloads).filter((one) => one.kind === 'ConfigMap' && !shared.includes(one)),
     ...selecting(old, workloads, 'Service'),
-    ...selecting(old, workloads, 'PodDisruptionBudget'),
+    ...selecting(old, workloads, 'PodDisruptionBudget').filter((one) =>
+      selectedBy(index, one, selectorOf(one)).every((workload) => workloads.includes(workload)),
+    ),
     ...workloads
       .flatMap((one) => governingObjects(index, one))
       .filter(({ kind }) => kind === 'HorizontalPodAutoscaler'),

@@ -246,3 +246,65 @@ describe('the replacement of a Cluster', () => {
     });
   });
 });
+
+describe('what a replacement tells the user to remove', () => {
+  const deployment = (name, container) => ({
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name },
+    spec: {
+      selector: { matchLabels: { app: name } },
+      template: {
+        metadata: { labels: { app: name } },
+        spec: { containers: [{ name, ...container }] },
+      },
+    },
+  });
+  const behindService = (name, container) => [
+    deployment(name, container),
+    service(name, { app: name }, [{ port: 6379 }]),
+  ];
+  const cache = behindService('thumbnails', { image: 'redis:8.8' });
+  const proxyTo = (host) =>
+    behindService('proxy', {
+      image: 'example.com/relay:1',
+      env: [{ name: 'UPSTREAM', value: `${host}:6379` }],
+    });
+  const worker = deployment('worker', {
+    image: 'example.com/worker:1',
+    env: [{ name: 'REDIS_URL', value: 'redis://proxy:6379' }],
+  });
+  async function designFor(tested, leftOut = []) {
+    const source = { objects: objectsOf([...clusterSetup(), ...tested]), remarks: [] };
+    const old = readOldSetup({ ...source, leftOut: objectsOf(leftOut) }, 'app=store');
+    const design = designReplacement(old, await shippedText('cluster-hardened'), (text) => text);
+    return { ...design, removed: design.replaced.map(objectName).join() };
+  }
+
+  test('has neither another Redis nor its proxy', async () => {
+    const { removed, dropped } = await designFor([...cache, ...proxyTo('thumbnails')]);
+    expect(removed).toContain('StatefulSet store');
+    expect([removed, ...dropped].join()).not.toMatch(/thumbnails|proxy/);
+  });
+
+  test('has nothing that the run left out', async () => {
+    expect((await designFor([], proxyTo('elsewhere'))).removed).not.toContain('proxy');
+  });
+
+  test('has no disruption budget that covers other pods too', async () => {
+    const budget = (name, matchLabels) => ({
+      apiVersion: 'policy/v1',
+      kind: 'PodDisruptionBudget',
+      metadata: { name },
+      spec: { maxUnavailable: 1, selector: { matchLabels } },
+    });
+    const { removed } = await designFor([budget('own', { app: 'store' }), budget('all', {})]);
+    expect(removed.match(/PodDisruptionBudget \w+/g)).toEqual(['PodDisruptionBudget own']);
+  });
+
+  test('has its own proxy, whose clients are named', async () => {
+    const { removed, clients } = await designFor(proxyTo('store'), [worker]);
+    expect(removed).toContain('Service proxy');
+    expect(clients).toEqual(['Deployment worker names Service proxy, which goes']);
+  });
+});
