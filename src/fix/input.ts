@@ -53,7 +53,7 @@ export async function readInput(
   refuseUnverifiable(settings, lintOnly);
   const source = await readSource(null, settings, signal, 'auto');
   const reportDir = values.reportDir ?? source.plan.reportDir;
-  checkReportFolder(reportDir);
+  checkReportFolder(reportDir, source.plan.setup);
   // A deployment that is kept would be in the way of the next run.
   const plan: Plan = lintOnly
     ? { ...source.plan, reportDir }

@@ -24,7 +24,7 @@ export function runPlan(options: RunOptions): Promise<RunResult> {
 }
 
 async function runStages(options: RunOptions): Promise<RunResult> {
-  checkReportFolder(options.plan.reportDir);
+  checkReportFolder(options.plan.reportDir, options.plan.setup);
   const given = await prepareRun(options);
   const plan = withSafeProbeNames(given.plan, hidingSecretsOf(given.plan, given.setup));
   const prepared = { ...given, plan };

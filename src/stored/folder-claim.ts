@@ -60,7 +60,7 @@ export function claimFolder(folder: string): void {
 const isThisCommand = (pid: number) => pid === process.pid || pid === process.ppid;
 
 /** Whether this is the folder of one of the runs in this command's report folder. */
-export function isNested(folder: string): boolean {
+function isNested(folder: string): boolean {
   return livingOwner(dirname(folder)).some(isThisCommand);
 }
 

@@ -5,14 +5,17 @@ import {
   existsSync,
   globSync,
   readdirSync,
+  realpathSync,
   rmSync,
   statSync,
 } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { UsageError, WriteError } from '../model/errors.ts';
+import type { Plan } from '../model/plan.ts';
+import { confinedPath } from '../platform/confined-path.ts';
 import { marker, ownFiles, removeOwnFiles, writeOwnFile } from '../platform/own-files.ts';
 import { reportNames } from '../platform/report-names.ts';
-import { claimFolder, isNested, refuseUsedFolder } from './folder-claim.ts';
+import { claimFolder, refuseUsedFolder } from './folder-claim.ts';
 
 /**
  * Keeps space free for the report itself, in case the evidence fills the disk; the page alone may
@@ -41,20 +44,20 @@ export interface ReportFolder {
 
 /**
  * Checks whether a report may be written to this folder; touches nothing.
- * @throws UsageError when the folder is not ours, has another's file under a name of ours, is in
- * use, or is not writable
+ * @throws UsageError when the folder holds the set-up, has another's file under a name of ours, is
+ * in use, or is not writable
  */
-export function checkReportFolder(path: string): void {
+export function checkReportFolder(path: string, setup?: Plan['setup']): void {
   const full = resolve(path);
   if (existsSync(full)) {
     if (!statSync(full).isDirectory()) {
       throw new UsageError(`--report-dir ${path} is a file; name a folder`);
     }
     const names = readdirSync(full);
-    if (names.length > 0 && !names.includes(marker) && !isNested(full)) {
-      throw new UsageError(
-        `--report-dir ${path} holds files that are not a report of ours (${names.slice(0, 3).join(', ')}); name an empty or a new folder`,
-      );
+    // A report may hold a set-up, such as a replacement, or an edited copy of it.
+    const input = names.includes(marker) ? undefined : setup && inputIn(full, setup);
+    if (input !== undefined) {
+      throw new UsageError(`--report-dir ${path} holds the set-up (${input}); name another folder`);
     }
     if (names.length > 0) refuseUsedFolder(path);
     const own = new Set(ownFiles(full));
@@ -75,6 +78,15 @@ export function checkReportFolder(path: string): void {
       cause,
     });
   }
+}
+
+/** A later command would take the report's manifests for a part of the set-up. */
+function inputIn(folder: string, setup: Plan['setup']): string | undefined {
+  const { manifests, chart, values, render, steps } = setup;
+  return [manifests?.split('\n'), chart, values, (render ?? steps) && '.']
+    .flatMap((paths) => paths ?? [])
+    .filter((path) => existsSync(path))
+    .find((path) => confinedPath(realpathSync(folder), realpathSync(path)) !== null);
 }
 
 /**

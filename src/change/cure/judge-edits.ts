@@ -41,7 +41,7 @@ export function judgeEdits(given: EditsRequest, options: RunsOptions): Promise<C
     const source = settingsOf(file, request);
     refuseUnverifiable(source, false);
     const plan = { ...(await planFrom(null, source, 'auto')), keep: 'never' } as const;
-    checkReportFolder(plan.reportDir);
+    checkReportFolder(plan.reportDir, plan.setup);
     const state = new ChangeState();
     const context = { ...request, planPath: null, source, plan, state, signal };
     const change = await readChange(context, true, settingsOf(ofBase ?? file, request));

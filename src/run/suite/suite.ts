@@ -58,7 +58,7 @@ async function runBattery(plan: Plan, options: SuiteOptions): Promise<SuiteResul
     );
   }
   refuseSharedCluster(plan, options.jobs);
-  checkReportFolder(plan.reportDir);
+  checkReportFolder(plan.reportDir, plan.setup);
   const facts = await readFacts(plan, { runId: suiteId, stateDir, progress, signal });
   const { inferredClaims } = facts;
   const claiming = { ...plan, faults: facts.plan.faults };

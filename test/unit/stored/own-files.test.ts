@@ -7,7 +7,11 @@ import { openNdjson } from '../../../src/platform/ndjson/writer.ts';
 import { discardRun, marker, moveOwnFiles } from '../../../src/platform/own-files.ts';
 import { digestEvidence } from '../../../src/stored/evidence-files.ts';
 import { usingReportFolder } from '../../../src/stored/folder-claim.ts';
-import { movableFiles, openReportFolder } from '../../../src/stored/report-folder.ts';
+import {
+  checkReportFolder,
+  movableFiles,
+  openReportFolder,
+} from '../../../src/stored/report-folder.ts';
 import { openWorkspace, type Workspace } from '../../support/run-tool.ts';
 
 /** Goal: a command deletes all that the tool wrote in its folder, except patches, and nothing else. */
@@ -77,6 +81,24 @@ describe("a user's file", () => {
       expect([read(name), read('report.json')]).toEqual(['mine', 'ours']);
     },
   );
+
+  test('does not keep a report out of a new folder', async () => {
+    const mine = put('.gitkeep', 'lost+found/1', 'tee.log');
+    await command({ '.': ['report.json'] });
+    await command();
+    expect(left()).toEqual(mine);
+  });
+
+  test.each([
+    ['manifests', (path) => ({ manifests: `other\n${path}` })],
+    ['folder of manifests', (path) => ({ manifests: dirname(dirname(path)) })],
+    ['values', (path) => ({ chart: 'oci://charts.invalid/a', values: [path] })],
+  ])('that is the set-up keeps it out: %s', (_, setupOf) => {
+    const setup = setupOf(join(dir, ...put('deploy/redis.yaml')));
+    expect(() => checkReportFolder(dir, setup)).toThrow('holds the set-up');
+    fs.mkdirSync(join(dir, 'empty'));
+    expect(() => checkReportFolder(join(dir, 'empty'), setup)).not.toThrow();
+  });
 
   test('that takes a name during the command is not overwritten', async () => {
     const folder = openReportFolder(dir);
