@@ -18,6 +18,7 @@ import { partLabel } from './parts/part.ts';
 import { roleServices } from './parts/services/role-services.ts';
 import { workloadsOf } from './parts/wanted-pods.ts';
 import { crlfFiles } from './render/crlf-scripts.ts';
+import { isDirective } from './server/directive-names.ts';
 import { spelledOut } from './server/likely.ts';
 import {
   addressRewrites,
@@ -98,10 +99,12 @@ function originsOf(setup: Deployed): readonly AnchoredOrigin[] {
     ...servers.flatMap((server) =>
       named(server.workload, [
         ...settings(server),
-        // Redis may refuse any directive at start-up.
-        ...server.settings.directives.map(
-          (one): AnchorCandidate => [`directive ${one.name}`, spelledOut(one, server)],
-        ),
+        // Redis may refuse any directive at start-up. A line without a value may be a misplaced password.
+        ...server.settings.directives
+          .filter(
+            ({ name, words }) => isDirective(name) || (words.length > 0 && /^[\w. -]+$/.test(name)),
+          )
+          .map((one): AnchorCandidate => [`directive ${one.name}`, spelledOut(one, server)]),
         ...(server.kind === 'data' ? ofDataServer(server) : ofSentinel(server)),
       ]),
     ),

@@ -567,6 +567,7 @@ test('no other code writes a file', () => {
     'platform/ndjson/torn-line.ts',
     'platform/ndjson/writer.ts',
     'platform/own-files.ts',
+    'platform/unexpected.ts', // standard output, where that is a file
     'stored/part-folders.ts',
   ];
   const usersFiles = ['fix/user-files.ts', 'init/new-files.ts'];

@@ -4,6 +4,7 @@ import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
 import { unifiedDiff } from '../../../src/patch/diff.ts';
 import { filterOf } from '../../../src/redact/filter.ts';
 import { storedManifests } from '../../../src/redact/stored-manifests.ts';
+import { placesOf } from '../../../src/source/places.ts';
 
 /** Of a line that is no valid directive, only the name and Redis's keywords show. */
 
@@ -79,3 +80,13 @@ test.each([
   expect(stored(objects)).toContain(line);
   expect(filterOf(objects, []).foreign(`>>> '${line}'`)).toContain(line);
 });
+
+test.each(['requirepass=tangerine', 'masterauth:tangerine', 'masterauth\ntangerine'])(
+  'the places that a run records lack the password of %j',
+  (line) => {
+    const objects = serverWith({ 'redis.conf': `new-option 1\n${line}\n` });
+    const anchors = placesOf({ objects, selector: null, app: { own: true } }).map(({ anchor }) => anchor);
+    expect(anchors).toContain('directive new-option');
+    expect(anchors.join()).not.toContain('tangerine');
+  },
+);
