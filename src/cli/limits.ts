@@ -148,6 +148,9 @@ export const ruleLimits: LimitsById<string> = {
   'acl-drops-transactions': [
     'The rule does not read an ACL file that a script writes, and takes a default user that is on and has some rights to have enough.',
   ],
+  'rollout-deletes-unready-replicas': [
+    "The rule reads the probe's text. It is silent about a script that is only in the image, a probe that a file can make pass, and one that names the link only in a pattern of `case`. A rolling restart decides.",
+  ],
   'policy-parts-servers': [
     "The rule judges only Redis Cluster and Sentinel set-ups, and leaves DNS to a run. It is silent beside a network plugin's own policies.",
   ],

@@ -45,6 +45,7 @@ export const raceRuleIds = [
   'handover-without-pause',
   'handover-without-wait',
   'discovery-hides-survivor',
+  'rollout-deletes-unready-replicas',
 ] as const;
 
 export type RaceRuleId = (typeof raceRuleIds)[number];

@@ -2,6 +2,10 @@
 import type { Snippet } from '../model/verdict/fix.ts';
 import type { Correction } from './remedy.ts';
 
+/** How to replace pods whose probe lets a rollout delete them all at once. */
+export const rollOneByOne =
+  'Replace one pod at a time, by lowering the partition of the rolling update step by step. With Sentinels, a plain rollout is safe too while the pod with the lowest ordinal is the master';
+
 export function summaryOf(general: string, { summary = general, caveat }: Correction): string {
   return caveat ? `${summary}; ${caveat}` : summary;
 }

@@ -39,6 +39,7 @@ export const saidBy: Readonly<Partial<Record<RunRuleId, readonly string[]>>> = {
   ],
   'handover-without-pause': ['handover-without-write-pause'],
   'discovery-hides-survivor': ['stale-pod-bootstraps'],
+  'rollout-deletes-unready-replicas': ['rollout-deleted-unready-replicas'],
   'no-room-for-fork': ofMemory,
   'limit-without-maxmemory': ofMemory,
 };

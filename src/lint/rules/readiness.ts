@@ -1,9 +1,11 @@
 /** Rules for a replica that loses its readiness with the master. */
 
-import { rollsInParallel } from '../../fault/pods/rolling-restart.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { rolloutObstacle, rollsInParallel } from '../../fault/pods/rolling-restart.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { rollOneByOne } from '../../remedy/cautions.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { readinessNeedsMaster } from '../../source/server/probe-facts.ts';
 import type { Step } from '../../source/server/trace.ts';
@@ -46,6 +48,38 @@ function hidingService(server: Subject): KubeObject | undefined {
   return ways.every((way) => way.length > 0 && way.every(hides)) ? ways[0]?.[0] : undefined;
 }
 
+/** Whether a rollout that deletes the master also deletes its replicas. */
+function goesDownWithMaster(server: Subject): boolean {
+  const { workload, container, sentinels, isCluster } = server;
+  const mayHoldMaster = hasSeveralPods(server) && (isCluster || sentinels.length > 0);
+  return (
+    mayHoldMaster &&
+    rollsInParallel(workload) &&
+    (readinessNeedsMaster(container) || whyNeedsMaster(server, 'readinessProbe') !== null)
+  );
+}
+
+/** The release that corrects the probe is still rolled out under the old one. */
+export const oldProbeRule: LintRule = {
+  id: 'rollout-meets-old-probe',
+  severity: 'warning',
+  description:
+    'the next release replaces pods whose readiness probe lets a Parallel rollout delete them all at once',
+  fix: { summary: rollOneByOne },
+  confirm: '--fault upgrade',
+  of: 'data',
+  check(server, previous) {
+    if (!previous || !goesDownWithMaster(previous) || goesDownWithMaster(server)) return null;
+    const [old, next] = [previous, server].map(({ workload }) => asMap(workload.spec).template);
+    if (isDeepStrictEqual(old, next) || rolloutObstacle(server.workload) !== null) return null;
+    return {
+      origin: below(server.container.origin, 'readinessProbe'),
+      message:
+        'the running pods still have a readiness probe that needs the master, so on Kubernetes 1.37 and later this rollout may delete the replicas with their master',
+    };
+  },
+};
+
 const stayReady = {
   summary: remedies.readyWithoutMaster.title,
   remedy: remedies.readyWithoutMaster,
@@ -61,13 +95,9 @@ export const readinessRules: readonly LintRule[] = [
     confirm: '--fault rolling-restart',
     of: 'data',
     check(server) {
-      const { workload, container, sentinels, isCluster } = server;
-      const mayHoldMaster = hasSeveralPods(server) && (isCluster || sentinels.length > 0);
-      if (!mayHoldMaster || !rollsInParallel(workload)) return null;
-      if (!readinessNeedsMaster(container) && !whyNeedsMaster(server, 'readinessProbe'))
-        return null;
+      if (!goesDownWithMaster(server)) return null;
       return {
-        origin: below(container.origin, 'readinessProbe'),
+        origin: below(server.container.origin, 'readinessProbe'),
         message:
           'the readiness probe fails on a replica without its master; with podManagementPolicy Parallel, Kubernetes 1.37 and later delete every unready pod of a rollout at once, so the replicas may go down with their master',
       };

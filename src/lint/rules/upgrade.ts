@@ -22,6 +22,7 @@ import { type LintRule, originOf } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, isReplicated, type Subject } from '../subject.ts';
 import { limitBelowMaxmemoryRule } from './capacity.ts';
+import { oldProbeRule } from './readiness.ts';
 import { persists } from './storage.ts';
 
 /** Whether the new server starts in the folder that the old one saved its data to. */
@@ -303,5 +304,6 @@ export const upgradeRules: readonly LintRule[] = [
     },
   },
   limitBelowMaxmemoryRule,
+  oldProbeRule,
   safeguardRule,
 ];

@@ -5,6 +5,7 @@ import { asMap, valueAt } from '../../model/json-value.ts';
 import { hiding } from '../../redact/filter.ts';
 import { exceptOwnWords } from '../../redact/own-words.ts';
 import type { Redact } from '../../redact/redact.ts';
+import { rollOneByOne } from '../../remedy/cautions.ts';
 import type { Hazard } from '../../remedy/remedy.ts';
 import { namedNamespace } from '../../remedy/workload.ts';
 import { likelyLines } from '../../source/server/likely.ts';
@@ -167,8 +168,7 @@ const generalTraps: Readonly<Partial<Record<Hazard['kind'], string>>> = {
     'A server that gets no SIGTERM, or too little time, stops without saving its last writes',
   'append-only':
     'Each server needs appendonly turned on while it runs. Directly before its restart, INFO must show aof_enabled:1 and no rewrite in progress',
-  'pods-go-together':
-    'Replace one pod at a time, by lowering the partition of the rolling update step by step. With Sentinels, a plain rollout is safe too while the pod with the lowest ordinal is the master',
+  'pods-go-together': rollOneByOne,
   'immutable-field':
     'The API server refuses the update. Deleting the workload stops all its pods at once, unless they are orphaned, and Flux or Argo CD recreates the old one unless it is suspended',
 };

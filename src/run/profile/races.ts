@@ -1,6 +1,6 @@
 import { isGraceful } from '../../checker/availability/stop-modes.ts';
 import type { EventOf } from '../../checker/run-index.ts';
-import { traitsOf } from '../../fault/catalogue.ts';
+import { findFault, traitsOf } from '../../fault/catalogue.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { RaceRuleId } from '../../model/setting-rules.ts';
 
@@ -12,6 +12,8 @@ const startsRace: Readonly<Record<RaceRuleId, (fault: EventOf<'fault'>) => boole
   'handover-without-wait': isGraceful,
   // A new pod must start while the survivor is not ready.
   'discovery-hides-survivor': ({ traits }) => traits?.joint === true,
+  // The master must go before its replica, and stay away until that one is unready.
+  'rollout-deletes-unready-replicas': ({ name }) => findFault(name).rollsTo !== undefined,
 };
 
 /** Whether a fault hit a master in such a way that only timing decided whether this mistake showed. */

@@ -7,7 +7,7 @@ import { asMap } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { chainOnly } from '../../redis/cli.ts';
 import { computed, podAddress } from './shell.ts';
-import { shells, traceHandler } from './trace.ts';
+import { type Step, shells, traceHandler } from './trace.ts';
 
 export const probeFields = ['livenessProbe', 'readinessProbe', 'startupProbe'];
 
@@ -52,24 +52,43 @@ function localPort(words: readonly string[]): number {
 const asksOnly =
   /^(\w+-cli|(ba|da|a)?sh|.*\.sh|timeout|e?grep|awk|sed|head|tr|cut|set|export|echo|exit|test|\[\[?|)$/;
 
-/** Whether the probe may remember an earlier result, in a file or in a script that is not shown. */
-function mayRemember(container: Container, field: string): boolean {
-  const { steps = [], isComplete = true } = traceHandler(container, field) ?? {};
-  return !isComplete || steps.some(({ text }) => /(test|\[) (! )?-[defrswx] /.test(text));
-}
+const testsFile = /(test|\[) (! )?-[defrswx] /;
+/** A field of INFO or CLUSTER INFO that does not describe the link, such as `cluster_state:ok`. */
+const otherField = /\b(?!master_|uptime_)[a-z]+(_[a-z]+)+:/;
 
 function checksMore(container: Container, field: string): boolean {
-  const { steps = [] } = traceHandler(container, field) ?? {};
-  return mayRemember(container, field) || steps.some(({ program }) => !asksOnly.test(program));
+  const { steps = [], isComplete = true } = traceHandler(container, field) ?? {};
+  return (
+    !isComplete ||
+    steps.some(
+      ({ program, text }) =>
+        !asksOnly.test(program) ||
+        testsFile.test(text) ||
+        (field === 'readinessProbe' && otherField.test(text)),
+    )
+  );
+}
+
+/** Whether a file can make the probe pass, so that it may remember an earlier sync. */
+function mayPassByFile(steps: readonly Step[]): boolean {
+  return steps.some(({ program, text, end }, at) => {
+    const next = steps[at + 1];
+    const passes = next?.program === 'exit' ? !(Number(next.words[1]) > 0) : end === '||';
+    return program === 'touch' || (testsFile.test(text) && passes);
+  });
 }
 
 /** Whether the readiness probe wants a replica's link up, by INFO or ROLE, and shows no other way to pass. */
 export function readinessNeedsMaster(container: Container): boolean {
-  const text = traceHandler(container, 'readinessProbe')?.text ?? '';
+  const { text = '', steps = [], isComplete } = traceHandler(container, 'readinessProbe') ?? {};
+  // A probe that names only a link that is down refuses that one.
+  const acceptsDown = /link_status:down/.test(text) && /link_status:up|master_sync/.test(text);
   return (
+    isComplete === true &&
     /link_status|\brole\b.*\bconnected\b/is.test(text) &&
-    !/link_down_since|link_status:down/.test(text) &&
-    !mayRemember(container, 'readinessProbe')
+    !text.includes('link_down_since') &&
+    !acceptsDown &&
+    !mayPassByFile(steps)
   );
 }
 

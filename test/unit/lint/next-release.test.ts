@@ -8,7 +8,7 @@ import { lint } from '../../../src/lint/lint.ts';
 import { upgradeRules } from '../../../src/lint/rules/upgrade.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
 import { type FakeRunner, openRunner } from '../action/runner.ts';
-import { mounts, objectsWith, onClaim, type Parts, quota, requestingText } from './build.ts';
+import { mounts, objectsWith, onClaim, type Parts, quota, requestingText, shell } from './build.ts';
 
 /** Goal: lint and plan name what breaks between two releases that are each sound. */
 
@@ -140,7 +140,24 @@ const cases: Readonly<Record<string, { wrong: Change[]; right: Change[] }>> = {
       [memory('200mb', '512Mi'), { conf: ['maxmemory 200mb'] }],
     ],
   },
+  'rollout-meets-old-probe': {
+    wrong: [[probing('master_link_status:up'), probing('master_link_down_since_seconds')]],
+    right: [
+      [probing('role:'), probing('master_link_down_since_seconds')],
+      [
+        probing('master_link_status:up'),
+        probing('master_link_down_since_seconds', { rollingUpdate: { partition: 5 } }),
+      ],
+    ],
+  },
 };
+
+function probing(text: string, updateStrategy = {}): Parts {
+  return cluster(6, {
+    container: { readinessProbe: shell(`redis-cli info | grep ${text}`) },
+    workload: { podManagementPolicy: 'Parallel', updateStrategy },
+  });
+}
 
 function memory(maxmemory: string, limit: string): Parts {
   return {

@@ -220,6 +220,9 @@ export const productionCases: Record<string, { wrong: Parts[]; right: Parts[] }>
   'rollout-deletes-unready-replicas': {
     wrong: [
       inParallel(readyIf(linked)),
+      inParallel(readyIf('! redis-cli info replication | grep -q master_link_status:down')),
+      inParallel(readyIf(`[ -f /secret/pw ] && export REDISCLI_AUTH=$(cat /secret/pw); ${linked}`)),
+      inParallel(readyIf(`test -w /data || exit 1; ${linked}`)),
       inParallel(
         readyIf(
           `has() { redis-cli info | grep -q $1; }; has role:master || has master_link_status:up`,
@@ -242,6 +245,10 @@ export const productionCases: Record<string, { wrong: Parts[]; right: Parts[] }>
       inParallel({ replicas: 3, container: { readinessProbe: shell(linked) } }),
       inParallel(readyIf('redis-cli ping | grep -q PONG')),
       inParallel(readyIf(`test -f /run/redis/synced || ${linked}`)),
+      inParallel(readyIf(`if [ ! -f /tmp/ok ]; then ${linked} && touch /tmp/ok; fi`)),
+      inParallel(
+        readyIf('redis-cli info | grep -E "master_link_status:up|master_link_status:down"'),
+      ),
       inParallel(
         readyIf(`${linked} || redis-cli info | grep master_link_down_since_seconds:[0-9]`),
       ),

@@ -170,6 +170,8 @@ describe('a recorded run', () => {
     ['handover-without-pause', 'master-delete', true],
     ['handover-without-pause', 'process-kill', false],
     ['discovery-hides-survivor', 'master-delete', false],
+    ['rollout-deletes-unready-replicas', 'rolling-restart', true],
+    ['rollout-deletes-unready-replicas', 'master-delete', false],
   ] as const)('repeats %s after %s: %s', (id, name, isRepeated) => {
     const events = evidence.events.map((one) => (one.kind === 'fault' ? { ...one, name } : one));
     expect(wasRaced(id, events)).toBe(isRepeated);

@@ -324,3 +324,15 @@ test('the rollout of that probe needs a migration only with Parallel', () => {
   );
   expect(written('ready-without-master', needsLink).migration).toBeUndefined();
 });
+
+test.each([
+  ['redis-cli cluster info | grep -q cluster_state:ok', true],
+  ['redis-cli ping', false],
+])('a probe that also runs %s is replaced only after a question: %s', (more, asks) => {
+  const readinessProbe = runs(`${more} && redis-cli info | grep -q master_link_status:up`);
+  const { question } = written('ready-without-master', {
+    ...watched,
+    container: { readinessProbe },
+  });
+  expect(question !== undefined).toBe(asks);
+});

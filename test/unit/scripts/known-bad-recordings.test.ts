@@ -40,7 +40,7 @@ test.each(entries)('$name fails $failingCheck for its own reason, with a fix', (
   const notes = lines.lastIndexOf('') - lines.indexOf('', figures);
   // A patch that needs a migration takes further lines to say so.
   const limit = report.patch?.migrations ? 42 : 40;
-  expect(lines.length - notes).toBeLessThanOrEqual(limit);
+  expect(lines.length - notes, lines.join('\n')).toBeLessThanOrEqual(limit);
   const unwrapped = lines.map((line) => line.trim()).join(' ');
   expect(unwrapped).toContain(`[${entry.cause}]`);
   expect(unwrapped.split(`${fix?.summary}`)).toHaveLength(2);

@@ -21,12 +21,12 @@ const learnWithinMs = 12_000;
 const setting = 'replica-priority';
 
 interface Candidates {
-  /** The replica in the pod that goes first. */
+  /** The replica in the pod that goes first, of those that may be promoted. */
   readonly first: RedisServer;
   readonly replicas: readonly RedisServer[];
 }
 
-/** Null unless the nth fault is a rollout that would begin with a replica that Sentinels may promote. */
+/** Null unless the nth fault is a rollout that would reach a replica that Sentinels may promote before the master. */
 function candidatesFor(context: TopologyContext, number: number): Candidates | null {
   const { plan, setup, recorder } = context;
   const { views, pods } = recorder.world;
@@ -52,7 +52,7 @@ function candidatesFor(context: TopologyContext, number: number): Candidates | n
         }),
     );
   const first = servers
-    .filter(isRolledWithMaster)
+    .filter((one) => isRolledWithMaster(one) && !replicationOf(one)?.barred)
     .toSorted((a, b) => a.pod.localeCompare(b.pod, 'en', { numeric: true }))
     .at(-1);
   const replicas = servers.filter((one) => one !== master && !replicationOf(one)?.barred);

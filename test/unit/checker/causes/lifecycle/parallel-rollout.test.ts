@@ -6,6 +6,7 @@ import { podState } from '../../script-cluster.ts';
 import { ipOf } from '../../script-plan.ts';
 import { at, indexedFault } from '../../small-index.ts';
 import { explained, failed } from '../build-context.ts';
+import { lossIn, scripts } from '../role-script.ts';
 
 const pod = (index, change = {}) => ({
   kind: 'pod',
@@ -40,7 +41,7 @@ const described = (bodies) =>
     })),
   );
 const explain = (bodies, more = {}) =>
-  explained(failed('counter-continuity'), { fault, events: eventsOf(bodies), ...more });
+  explained(failed('counter-continuity'), { fault, events: eventsOf(bodies), loss: null, ...more });
 
 const allAtOnce = [deleted(2), link(0, 'down'), link(1, 'down'), deleted(1), later, deleted(0)];
 const oneByOne = [deleted(2), link(1, 'down'), replaced(2), later, deleted(1)];
@@ -52,11 +53,26 @@ test('replicas that go while their master is away name the controller and the pr
   expect(fix.snippet.text).toContain('master_link_down_since_seconds');
 });
 
+test('in an upgrade the fix is a migration, because the old pods have the probe', () => {
+  const { fix } = explain(allAtOnce, { isUpgrade: true });
+  expect([fix.remedy, fix.summary]).toEqual([undefined, expect.stringContaining('partition')]);
+});
+
+test('in a Cluster it is a guess, because another shard may have failed', () => {
+  expect(explain(allAtOnce).cause.confidence).toBe('shown');
+  expect(explain(allAtOnce, { topologyVariant: 'inCluster' }).cause.confidence).toBe('guess');
+});
+
 test.each([
   ['the master was back first', oneByOne],
   ['maxUnavailable took two pods', [deleted(2), deleted(1), link(1, 'down')]],
   ['the replica had its link again', [deleted(2), link(1, 'down'), link(1, 'up'), deleted(1)]],
   ['a scale-in took the first pod', allAtOnce, { removedPods: ['redis-2'] }],
+  [
+    'a replica outlived its master',
+    allAtOnce,
+    { loss: { ...lossIn(scripts.restart, [], true), survivors: [{}] } },
+  ],
   ['the fault is no rollout', allAtOnce, { fault: { ...fault, name: 'all-delete' } }],
 ])('the probe is not blamed when %s', (_, bodies, more) => {
   expect(explain(bodies, more).cause?.id).not.toBe('rollout-deleted-unready-replicas');

@@ -74,7 +74,7 @@ function setUp({ master = 0, priorities = ['100', '100', '100'], spec = {}, ...m
       state.deletions.push(faultId(number));
       state.events.push({ kind: 'fault', faultId: faultId(number) });
       [state.master] = [0, 1, 2]
-        .filter((index) => index !== state.master)
+        .filter((index) => index !== state.master && state.priorities[index] !== '0')
         .toSorted((a, b) => state.priorities[a] - state.priorities[b]);
     });
   const isHealthy = async () => more.isHealthy ?? true;
@@ -89,6 +89,12 @@ test('one deletion makes the last pod the master, and leaves its priority as it 
   expect(state).toMatchObject({ master: 2, deletions: ['m1'], rewritten: ['100'] });
   expect(state.priorities).toEqual(['100', '100', '100']);
   expect(reason()).toBeUndefined();
+});
+
+test('the master goes to the highest pod that may be promoted', async () => {
+  const { state, move } = setUp({ priorities: ['100', '100', '0'] });
+  await move();
+  expect(state).toMatchObject({ master: 1, deletions: ['m1'] });
 });
 
 test.each([
@@ -115,7 +121,7 @@ test.each([
 
 test.each([
   ['the last pod is the master', { master: 2 }],
-  ['the last pod may never be promoted', { priorities: ['100', '100', '0'] }],
+  ['no later pod may be promoted', { master: 1, priorities: ['100', '100', '0'] }],
   ['the pods roll in order', { spec: { podManagementPolicy: 'OrderedReady' } }],
   ['nothing rolls by itself', { spec: { updateStrategy: { type: 'OnDelete' } } }],
   ['there are no Sentinels', { masters: [] }],
