@@ -5,6 +5,7 @@ import { unifiedDiff } from '../../../src/patch/diff.ts';
 import { filterOf } from '../../../src/redact/filter.ts';
 import { storedManifests } from '../../../src/redact/stored-manifests.ts';
 import { placesOf } from '../../../src/source/places.ts';
+import { ownSetup } from '../../support/own-setup.ts';
 
 /** Of a line that is no valid directive, only the name and Redis's keywords show. */
 
@@ -84,7 +85,7 @@ test.each([
 test.each(['requirepass=tangerine', 'masterauth:tangerine', 'masterauth\ntangerine'])(
   'the places that a run records lack the password of %j',
   (line) => {
-    const objects = serverWith({ 'redis.conf': `new-option 1\n${line}\n` });
+    const objects = ownSetup('command', { conf: ['new-option 1', line] });
     const anchors = placesOf({ objects, selector: null, app: { own: true } }).map(({ anchor }) => anchor);
     expect(anchors).toContain('directive new-option');
     expect(anchors.join()).not.toContain('tangerine');
