@@ -100,13 +100,13 @@ test('a wrong plan is annotated where it stands', async () => {
   );
 });
 
-test('a report folder with unrelated files is refused before anything is created', async () => {
+test('a report folder with a clash of names is refused before anything is created', async () => {
   const dir = join(runner.dir, 'mine');
   mkdirSync(dir);
-  writeFileSync(join(dir, 'thesis.md'), '');
+  writeFileSync(join(dir, 'summary.md'), '');
   runner.with({ 'report-dir': dir, seed: '42' });
   expect(await mainStep(never)).toBe('failure');
-  expect(runner.log()).toMatch(/^::error [^\n]*thesis\.md/m);
+  expect(runner.log()).toMatch(/^::error [^\n]*summary\.md/m);
   expect(runner.values('GITHUB_OUTPUT')).toEqual({
     verdict: 'error',
     seed: '42',

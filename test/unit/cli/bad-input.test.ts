@@ -63,14 +63,14 @@ describe.concurrent('refused with exit 64', () => {
 });
 
 describe.concurrent('the report folder', () => {
-  test('foreign files are left alone', async () => {
+  test('a foreign file with a name of ours is left alone', async () => {
     using workspace = openWorkspace();
     mkdirSync(workspace.reportDir);
-    writeFileSync(join(workspace.reportDir, 'thesis.txt'), 'mine');
+    writeFileSync(join(workspace.reportDir, 'summary.md'), 'mine');
     const result = await runTool(workspace, ['run']);
     expect(result.exitCode).toBe(64);
-    expect(result.stderr).toContain('thesis.txt');
-    expect(existsSync(join(workspace.reportDir, 'thesis.txt'))).toBe(true);
+    expect(result.stderr).toContain('summary.md');
+    expect(existsSync(join(workspace.reportDir, 'summary.md'))).toBe(true);
   });
   test('one below a file cannot be made', async () => {
     const text = await refused(['run', '--report-dir', 'file/report'], (dir) =>
