@@ -24,7 +24,7 @@ function scriptOf(file) {
   return server?.container.files.get(command[0])?.text ?? command.at(-1) ?? '';
 }
 
-const probes = globSync(['manifests/*.yaml', 'examples/**/{sentinel*,redis}.yaml'])
+const probes = globSync(['manifests/*.yaml', 'examples/**/{sentinel*,deploy/redis}.yaml'])
   .map((file) => [file, scriptOf(file)])
   .filter(([, script]) => script.includes('master_link'));
 const ofRemedy = parse(readyWithoutMaster.example.text).readinessProbe.exec.command.at(-1);
