@@ -23,7 +23,7 @@ inputs:
     description: 'deploy only Redis and what it depends on, and leave out the rest of the application (default: false)'
     required: false
   confine:
-    description: 'refuse every connection from a pod to an address outside the test cluster; on kind that is the default, and false allows them (default: true on kind; a restore drill is always confined)'
+    description: 'refuse every connection from a pod to an address outside the test cluster, or on your cluster outside the run; false allows them (default: true on kind, and for your files on your cluster; a restore drill is always confined)'
     required: false
   crash:
     description: 'end the default faults by killing the master, so that it cannot save or hand over; true also lets a lone server return from a named kill to its last snapshot (default: the default faults end with a crash)'
@@ -173,7 +173,7 @@ inputs:
     description: 'with the provider kubeconfig: annotation for the LoadBalancers we add, as KEY=VALUE; one per line'
     required: false
   expose:
-    description: 'with the provider kubeconfig: app sends the load through a LoadBalancer and opens the built-in page; redis lets every other Service be a LoadBalancer or NodePort; one per line: app, redis'
+    description: 'with the provider kubeconfig: app sends the load through a LoadBalancer and opens the built-in page; redis lets every other Service be a LoadBalancer or NodePort; hosts deploys Ingresses, routes, externalIPs and external DNS names; one per line: app, redis, hosts'
     required: false
   # Faults
   hold:

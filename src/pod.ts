@@ -7,6 +7,7 @@ import { startExporter } from './pod/exporter.ts';
 import { startHitCounter } from './pod/hit-counter/hit-counter.ts';
 import type { HttpService } from './pod/http.ts';
 import { startObserver } from './pod/observer/observer.ts';
+import { startPolicyTrial } from './pod/policy-trial.ts';
 import { startProber } from './pod/prober.ts';
 import { startProxy } from './pod/proxy/proxy.ts';
 import { startReaper } from './pod/reaper.ts';
@@ -14,8 +15,8 @@ import { startRoleLabeller } from './pod/role-labeller.ts';
 
 /**
  * The programs that run inside the cluster: `node pod.cjs
- * hit-counter|observer|role-labeller|exporter|proxy|reaper|generator|prober`. They exit with 0 on
- * SIGTERM. `remove-keys` is no service: it prints its result and ends.
+ * hit-counter|observer|role-labeller|exporter|proxy|reaper|generator|prober|trial`. They exit with 0
+ * on SIGTERM. `remove-keys` is no service: it prints its result and ends.
  */
 const programs: Readonly<Record<string, (env: NodeJS.ProcessEnv) => Promise<HttpService>>> = {
   'hit-counter': startHitCounter,
@@ -26,6 +27,7 @@ const programs: Readonly<Record<string, (env: NodeJS.ProcessEnv) => Promise<Http
   reaper: (env) => startReaper(env),
   generator: (env) => startGenerator(env),
   prober: (env) => startProber(env),
+  trial: startPolicyTrial,
 };
 
 /**

@@ -54,6 +54,7 @@ export async function openLabRuns(): Promise<LabRuns> {
       return [
         ...['--provider', 'kubeconfig', '--kubeconfig', kubeconfig, '--namespace', namespace],
         ...['--context', context, '--allow-context', context],
+        '--confine=false', // the cluster need not enforce NetworkPolicies
       ];
     },
     async leftIn(namespace) {

@@ -2,6 +2,7 @@ import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
 import { upgradeWarnings } from '../lint/next-release.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
+import { isConfinedByPolicy } from '../model/provider-traits.ts';
 import { formatPlan } from '../plan/format.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import { print, verbatim } from '../platform/outlet.ts';
@@ -85,6 +86,11 @@ async function printPlan(invocation: PlanInvocation, signal: AbortSignal): Promi
       ? [`# would reach Redis through Service ${redisService.name}, because ${redisService.reason}`]
       : []),
     ...(needsKind === null ? [] : [`# would use kind: ${needsKind.split('; ')[0]}`]),
+    ...(isConfinedByPolicy(plan)
+      ? [
+          '# would first prove with two pods that the cluster enforces NetworkPolicies, and add some that let your pods reach only the run, DNS and the API server',
+        ]
+      : []),
     ...releaseRemarks(setup).map((line) => `# ${line}`),
     ...selectionRemarks(setup.remarks).map((line) => `# ${line}`),
     ...standIns.map(({ text }) => `# stand-in: ${text}`),

@@ -1,4 +1,4 @@
-import type { ProviderName, ProviderPlan } from './plan.ts';
+import { isShipped, type Plan, type ProviderName, type ProviderPlan } from './plan.ts';
 
 /** How a provider differs from the others. Known before it is opened, and then on its port. */
 export interface ProviderTraits {
@@ -77,6 +77,18 @@ export const providerTraits: Readonly<Record<ProviderName, ProviderTraits>> = {
 /** For a plan, whose provider may still be `auto`. That never chooses the user's cluster. */
 export function isUsersCluster(name: ProviderName | 'auto'): name is 'kubeconfig' {
   return name !== 'auto' && providerTraits[name].isUsersCluster;
+}
+
+/** Whether NetworkPolicies confine the pods that the run deploys from the user's files. */
+export function isConfinedByPolicy({ provider, setup, faults }: Plan): boolean {
+  const deploysTheirs = isUsersCluster(provider.name) && !isShipped(setup) && !setup.existing;
+  return deploysTheirs && (provider.confine ?? !faults.assertOnly);
+}
+
+/** The plan, with a confinement that also holds in a run without faults that is derived from it. */
+export function keepingConfinement(plan: Plan): Plan {
+  const provider = { ...plan.provider, confine: true };
+  return isConfinedByPolicy(plan) ? { ...plan, provider } : plan;
 }
 
 /** Unless the plan asks for confinement, the gaps of a cluster that the user chose are no news. */

@@ -1,5 +1,5 @@
 export type RemarkKind =
-  /** What `--only-redis` keeps or leaves out, and the namespace that the run chose. */
+  /** What a run keeps or leaves out, as with `--only-redis`, and the namespace that the run chose. */
   | 'selection'
   /** A hook that an upgrade runs in production, and not in the run. */
   | 'untested-hook'

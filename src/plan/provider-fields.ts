@@ -98,9 +98,10 @@ export const providerFields = {
     flag: 'confine',
     placeholder: null,
     codec: flag(),
-    defaultText: 'true on kind; a restore drill is always confined',
+    defaultText:
+      'true on kind, and for your files on your cluster; a restore drill is always confined',
     description:
-      'refuse every connection from a pod to an address outside the test cluster; on kind that is the default, and false allows them',
+      'refuse every connection from a pod to an address outside the test cluster, or on your cluster outside the run; false allows them',
     of: (plan) => plan.provider.confine ?? null,
   }),
   kubeconfig: field('program', {
@@ -186,7 +187,7 @@ export const providerFields = {
     codec: listOf(choice(exposables)),
     defaultText: null,
     description:
-      'kubeconfig: app sends the load through a LoadBalancer and opens the built-in page; redis lets every other Service be a LoadBalancer or NodePort (repeatable)',
+      'kubeconfig: app sends the load through a LoadBalancer and opens the built-in page; redis lets every other Service be a LoadBalancer or NodePort; hosts deploys Ingresses, routes, externalIPs and external DNS names (repeatable)',
     of: (plan) => plan.provider.expose ?? [],
   }),
 };

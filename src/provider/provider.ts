@@ -150,7 +150,7 @@ export interface Provider extends LogReader {
   readonly namespace: string;
   readonly capabilities: ReadonlySet<Capability>;
   readonly traits: ProviderTraits;
-  /** Set where `apply` lowers resource requests. What Helm installs must go through it too. */
+  /** Set where `apply` changes objects, as to lower requests. What Helm installs must go through it too. */
   readonly fitRequests?: (object: KubeObject) => KubeObject;
   /** Left out where the nodes are not ours, or pull nothing. */
   readonly pulls?: ImagePulls;
@@ -336,7 +336,9 @@ export interface Provider extends LogReader {
   kubeletLog?(node: string, signal: AbortSignal): Promise<string>;
   /**
    * From now on no pod in the pod network reaches an address outside the cluster, even on a node
-   * that restarts. Left out where that cannot be ensured.
+   * that restarts. On the user's cluster this holds for the pods from their files, which stay inside
+   * the run. Left out where that cannot be ensured.
+   * @throws InfrastructureError if the user's cluster would let them out
    */
   confine?(signal: AbortSignal): Promise<void>;
   /** What was refused and created since `confine`. Left out where no connection can leave at all. */
@@ -344,6 +346,8 @@ export interface Provider extends LogReader {
     readonly refused: readonly RefusedConnection[];
     readonly pods: readonly KubeObject[];
     readonly volumes: readonly KubeObject[];
+    /** What the provider itself has seen to get past it. */
+    readonly gaps?: readonly string[];
   }>;
   /**
    * Until the result is disposed of, an address that a Service declares as its own leads the pods

@@ -5,20 +5,10 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { waitFor } from '../../src/platform/wait.ts';
 import { openWorkspace, readReport, startTool } from '../support/run-tool.ts';
 import { findLab, type LabCluster, openLabCluster } from './lab.ts';
+import { startStandIn } from './stand-in.ts';
 
 const lab = findLab();
 const options = { tags: 'nightly', timeout: 400_000 };
-const docker = (...args: string[]) => execFileSync('docker', args).toString().trim();
-
-/** A container on kind's network stands for production. */
-function startStandIn() {
-  const id = docker('run', '--detach', '--network', 'kind', 'redis:8.0');
-  onTestFinished(() => void docker('rm', '--force', '--volumes', id));
-  return {
-    ip: docker('inspect', '--format', '{{.NetworkSettings.Networks.kind.IPAddress}}', id),
-    ask: (...argv: string[]) => docker('exec', id, 'redis-cli', ...argv),
-  };
-}
 
 /** Each container's hook leaves a key in the stand-in. */
 function manifests(ip: string, redis: string, master: string) {
@@ -63,7 +53,8 @@ spec:
 }
 
 async function expectStopped(flags: string[], redis: string, name?: string) {
-  const { ip, ask } = startStandIn();
+  const { ip, ask, close } = startStandIn();
+  onTestFinished(close);
   using workspace = openWorkspace();
   const [file, folder] = [join(workspace.dir, 'redis.yaml'), join(workspace.dir, 'report')];
   writeFileSync(file, manifests(ip, redis.replace('MASTER', ip), name ?? ip));
@@ -94,7 +85,7 @@ describe.skipIf(lab.missing !== null)('a master outside the cluster', () => {
     afterAll(() => cluster?.close(), 120_000);
     const flags = () => [
       ...['--provider', 'kubeconfig', '--kubeconfig', cluster.kubeconfig],
-      ...['--allow-context', cluster.context],
+      ...['--allow-context', cluster.context, '--confine=false'],
     ];
 
     test('ends the run, and no hook reaches it', options, () =>

@@ -133,6 +133,8 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
   let cluster: LabCluster;
   let cloud: Cloud;
   let runs = 0;
+  /** The cluster need not enforce NetworkPolicies. */
+  const unconfined = '--confine=false';
   beforeAll(async () => {
     cluster = await openLabCluster(lab);
     cloud = await startCloud(cluster);
@@ -148,7 +150,7 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     const path = join(workspace.dir, 'cluster.yaml');
     writeFileSync(path, manifest);
     // awaited: the workspace is gone when this function ends
-    return await runIn(workspace, ['--manifests', path, '--form', 'tool']);
+    return await runIn(workspace, ['--manifests', path, '--form', 'tool', unconfined]);
   }
 
   async function runIn(workspace: Workspace, flags: readonly string[]) {
@@ -182,7 +184,7 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
       ...['run', '--provider', 'kubeconfig', '--kubeconfig', kubeconfig, '--namespace', namespace],
       ...['--context', context, '--allow-context', context],
       ...['--manifests', path, '--form', 'tool', '--green-within', '30s', '--away', '1s'],
-      ...['--rate', '100'],
+      ...['--rate', '100', unconfined],
     ];
 
     const refused = await runTool(workspace, args);
@@ -255,7 +257,7 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
     writeFileSync(path, text.replace('type: LoadBalancer', 'type: ClusterIP'));
     const { report, exitCode, output } = await runIn(workspace, [
       ...['--manifests', path, '--form', 'tool', '--hold', 'none', '--rate', '100'],
-      ...['--probe', 'http://hit-counter-lb/healthz', '--expose', 'app'],
+      ...['--probe', 'http://hit-counter-lb/healthz', '--expose', 'app', unconfined],
     ]);
     expect(redChecks(report), output).toEqual([]);
     expect(exitCode, output).toBe(0);
@@ -268,7 +270,7 @@ describe.skipIf(lab.missing !== null)('run --provider kubeconfig on one cluster'
   });
 
   test.skipIf(!hasHelm)(
-    "with no flag, a chart's LoadBalancer and NodePort become ClusterIP, and a pod sends the load",
+    "without --expose, a chart's LoadBalancer and NodePort become ClusterIP, and a pod sends the load",
     async () => {
       using workspace = openWorkspace();
       const chart = join(workspace.dir, 'open');
@@ -297,15 +299,13 @@ spec: {hard: {services.loadbalancers: '0', services.nodeports: '0'}}
         quota,
       ];
       writeFileSync(join(chart, 'templates', 'all.yaml'), text.join(''));
-      const flags = ['--chart', chart, '--fault', 'noop', '--rate', '60'];
+      const flags = ['--chart', chart, '--fault', 'noop', '--rate', '60', unconfined];
       const { report, exitCode, output } = await runIn(workspace, flags);
       expect(exitCode, output).toBe(0);
       expect(report.operations.generators?.count).toBe(1);
       expect(report.environment.fidelity.join()).toMatch(
         /as ClusterIP .*wide.*installed by Helm|installed by Helm.*as ClusterIP .*wide/,
       );
-      expect(report.warnings?.map(({ id }) => id)).not.toContain('not-confined');
-      expect(output.match(/not\s+confined/g), output).toHaveLength(1);
       const applied = readFileSync(join(workspace.reportDir, 'manifests.yaml'), 'utf8');
       expect(applied).not.toMatch(/type: (LoadBalancer|NodePort)/);
     },
@@ -429,6 +429,40 @@ spec: {hard: {services.loadbalancers: '0', services.nodeports: '0'}}
     expect(text).toMatch(/exit code 1/);
     expect(text).toContain('no-such-directive');
     expect(stored.report.faults).toEqual([]);
+  });
+
+  test.concurrent('a cluster that lets a forbidden connection through: exit 3, before any pod of the set-up', async ({
+    onTestFinished,
+  }) => {
+    using workspace = openWorkspace();
+    const namespace = 'rkc-unconfinable';
+    const signal = AbortSignal.timeout(180_000);
+    const admin = await connectKube({ kubeconfig: cluster.kubeconfig, context: cluster.context });
+    onTestFinished(() => admin.close());
+    await ensureNamespace(admin, namespace, 'another-run', signal);
+    // With this, a cluster that enforces policies lets the trial through too. It spares the set-up.
+    const podSelector = {
+      matchExpressions: [{ key: 'redis-k8s-chaos/trial', operator: 'Exists' }],
+    };
+    const open = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' };
+    const spec = { podSelector, egress: [{}] };
+    await applyObjects(admin, namespace, [{ ...open, metadata: { name: 'open' }, spec }], signal);
+    const path = join(workspace.dir, 'redis.yaml');
+    writeFileSync(path, readFileSync('manifests/standalone.yaml'));
+    const { exitCode, stdout, stderr } = await runTool(workspace, [
+      ...['run', '--provider', 'kubeconfig', '--kubeconfig', cluster.kubeconfig],
+      ...['--namespace', namespace, '--allow-context', cluster.context, '--manifests', path],
+    ]);
+    expect(exitCode, stderr + stdout).toBe(3);
+    expect(readReport(workspace.reportDir).report.reasons.join()).toMatch(
+      /let a connection through.*confine: false/,
+    );
+    const events = await listObjects(admin, namespace, 'Event', null, signal);
+    const names = events.map(({ metadata }) => metadata.name);
+    expect(names.some((name) => name.startsWith('rkc-trial-'))).toBe(true);
+    expect(names.filter((name) => !name.startsWith('rkc-'))).toEqual([]);
+    const left = await listObjects(admin, namespace, 'NetworkPolicy', null, signal);
+    expect(left.map(({ metadata }) => metadata.name)).toEqual(['open']);
   });
 
   test.concurrent('a quota that admits no pod: exit 3, in the API server’s words', {

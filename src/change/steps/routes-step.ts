@@ -11,6 +11,7 @@ import { policyDoubt, stateOf, unjudgedPart } from '../../model/application/rout
 import { ImageGoneError, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { Plan } from '../../model/plan.ts';
+import { keepingConfinement } from '../../model/provider-traits.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import { routeTable } from '../../report/tables/route-table.ts';
 import { sectionLines } from '../../report/tables/section-lines.ts';
@@ -57,7 +58,10 @@ export async function routesStep(context: RunningContext): Promise<Block | null>
 
 /** Installs the plan's set-up and tries its clients' routes, with no load and no fault. */
 async function install(head: RunHead, plan: Plan, runs: Runs): Promise<readonly RunEvent[]> {
-  const ran = await runs.run({ ...head, triesRoutes: true }, await installOnly(plan));
+  const ran = await runs.run(
+    { ...head, triesRoutes: true },
+    await installOnly(keepingConfinement(plan)),
+  );
   if (ran.failure !== null) throw ran.failure;
   if (ran.report.outsideMasters) throw new InfrastructureError(ran.report.reasons.join('. '));
   return readEvents(ran.reportDir);

@@ -43,6 +43,9 @@ const causesOfOtherPods: readonly CauseId[] = [
   'job-failed',
 ];
 
+const underPolicy =
+  "provider.confine let the pods reach only each other, DNS and the API server. If they need more, such as a mesh's control plane, set `confine: false` (--confine=false), or use --provider kind, which names what it refuses";
+
 /** A failure is inconclusive if a connection that the run itself prevented explains it. */
 export function withRefusedConnection(
   run: RunIndex,
@@ -50,9 +53,11 @@ export function withRefusedConnection(
   contextOf: () => CauseContext,
 ): Finding {
   if (!isFailure(finding) || finding.contradiction) return finding;
-  const refused = ofKind(run.events, 'confinement').flatMap((reading) => reading.refused);
+  const readings = ofKind(run.events, 'confinement');
+  const refused = readings.flatMap((reading) => reading.refused);
+  const byPolicy = readings.some((reading) => reading.byPolicy);
   const closed = finding.id === 'topology-formed' && ofKind(run.events, 'closed-services')[0];
-  if (refused.length === 0 && !closed) return finding;
+  if (refused.length === 0 && !closed && !byPolicy) return finding;
   const context = contextOf();
   if (loggedRefusal(context)) return finding;
   const cause = withCause(finding, context).cause?.id;
@@ -61,8 +66,14 @@ export function withRefusedConnection(
   // A server may wait for the outside address of its Service, in order to announce it.
   if (closed && (!cause || causesOfServers.some((id) => id === cause)))
     return inDoubt(
-      `but the run deployed Service ${closed.names.join(', ')} as ClusterIP. If the pods need the written type, pass --expose redis`,
+      `but the run deployed Service ${closed.names.join(', ')} as ClusterIP. If the pods need the written type, pass --expose redis${byPolicy ? `. Also, ${underPolicy}` : ''}`,
     );
+  // A policy does not tell what it refused, so any pod that never worked may have needed more.
+  const isStart = finding.id === 'topology-formed' || causesOfOtherPods.some((id) => id === cause);
+  const isNewServer =
+    causesOfServers.some((id) => id === cause) &&
+    ofKind(run.events, 'rollout').some(({ faultId }) => faultId === context.fault?.id);
+  if (byPolicy && (isStart || isNewServer)) return inDoubt(`but ${underPolicy}`);
   const blocked =
     refusalOfStoppedPod(run, finding, cause, context) ??
     refused.find((one) => isNamedByFailure(one, run, finding, context));

@@ -15,6 +15,7 @@ export const ownContainers = [
   'client',
   'probe',
   'reaper',
+  'trial',
 ] as const;
 
 export type OwnContainer = (typeof ownContainers)[number];

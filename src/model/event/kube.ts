@@ -162,6 +162,8 @@ interface ConfinementEvent {
   /** All that was seen so far to get past the confinement. */
   readonly gaps: readonly string[];
   readonly refused: readonly Refusal[];
+  /** On the first reading: NetworkPolicies confine the pods, so no refusal is seen. */
+  readonly byPolicy?: true;
 }
 
 /** A connection to the outside that a node refused. */

@@ -19,7 +19,7 @@ export const topologyNames = [
 ] as const;
 
 /** `app` is the user's internal app, and `redis` the Services of a shipped topology. */
-export const exposables = ['app', 'redis'] as const;
+export const exposables = ['app', 'redis', 'hosts'] as const;
 
 export const faultNames = [
   'master-delete',

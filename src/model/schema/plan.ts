@@ -169,8 +169,11 @@ export const plan = object('The plan as carried out', {
     loadImages: list(text('Image name'), 'Local images loaded into the nodes'),
     expose: optional(
       list(
-        oneOf(exposables, 'The user’s internal app, or the Services of a shipped topology'),
-        'What was given a LoadBalancer on request',
+        oneOf(
+          exposables,
+          'The user’s internal app, the other Services, or outside names and addresses',
+        ),
+        'What was exposed on request',
       ),
     ),
     sourceRanges: optional(list(text('CIDR'), 'Addresses that the added LoadBalancers admit')),

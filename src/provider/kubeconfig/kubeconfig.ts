@@ -1,8 +1,10 @@
 import { demandRights } from '../../kube/client/access.ts';
 import { connectKube, type KubeConnection } from '../../kube/client/connection.ts';
+import { deleteObject } from '../../kube/client/delete.ts';
 import { contextNames, currentContext, readKubeconfigs } from '../../kube/client/kubeconfig.ts';
-import { listObjects, serverVersion } from '../../kube/client/read.ts';
+import { knownResource, listObjects, serverVersion } from '../../kube/client/read.ts';
 import { findResource } from '../../kube/client/resource.ts';
+import { confinedLabel, confiningLabel } from '../../kube/egress.ts';
 import { ownImage } from '../../kube/images.ts';
 import { runLabel } from '../../kube/labels.ts';
 import {
@@ -17,13 +19,21 @@ import { waitFor } from '../../platform/wait.ts';
 import type { ProviderOptions, Undo } from '../provider.ts';
 import { type AdmissionOptions, openAdmission } from './admission/admission.ts';
 import { type ApiProvider, createApiProvider } from './api-provider.ts';
+import { withConfinement } from './confinement.ts';
 import { awaitEndpoint } from './load-balancer.ts';
 import { ensureNamespace, removeWithNamespace } from './namespace.ts';
 import { ownershipOf } from './ownership.ts';
 import { createReaper } from './reaper.ts';
 import { openReleases } from './releases.ts';
 import { getAfterRemoval, type ObjectType, otherTypesOf, removeSelected } from './removal.ts';
-import { helmRights, optionalRights, runRights, withoutGenerators } from './run-rights.ts';
+import {
+  helmRights,
+  optionalRights,
+  policyRights,
+  runRights,
+  withoutGenerators,
+  withoutPolicies,
+} from './run-rights.ts';
 import { serviceForwards } from './service-forward.ts';
 import { refuseTakeover } from './takeover.ts';
 
@@ -45,6 +55,8 @@ export interface KubeconfigOptions extends ProviderOptions {
   readonly podImage?: string;
   /** Left out when every object is to be applied as it is. */
   readonly admission?: AdmissionOptions;
+  /** Set to confine the user's pods. It tells our own pods and policies from theirs. */
+  readonly confinesAllBut?: (object: KubeObject) => boolean;
   /**
    * How long the cluster may take to give a LoadBalancer an address, by default 5 minutes, because
    * clouds are slow.
@@ -63,6 +75,7 @@ interface RunUndo extends Undo {
   readonly runId: string;
   /** Missing in the journals of earlier versions. */
   readonly otherTypes?: readonly ObjectType[];
+  readonly isConfined?: true;
 }
 
 /**
@@ -76,14 +89,20 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
   const connection = await connectKube({ ...target, deploys: true });
   try {
     const kubernetes = await serverVersion(connection, signal);
-    const { applied, adopted, released } = options;
+    const { applied, adopted, released, confinesAllBut: isOwn } = options;
     if (!adopted && applied) {
-      const wanted = await runRights(connection, applied, signal);
+      const wanted = [
+        ...(await runRights(connection, applied, signal)),
+        ...(isOwn ? policyRights : []),
+      ];
       const optional = [
         ...optionalRights({ holds: options.holds ?? false }),
         ...(released ? await helmRights(connection, released, signal) : []),
       ];
-      const waysOut = options.generators ? withoutGenerators : {};
+      const waysOut = {
+        ...(options.generators && withoutGenerators),
+        ...(isOwn && withoutPolicies),
+      };
       await demandRights(connection, namespace, wanted, signal, optional, waysOut);
     }
     const ofRun = ownershipOf(connection, namespace, runId);
@@ -91,7 +110,14 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
     // Now, so that an upgrade is not refused halfway through the run. `admit` sees what comes later.
     await refuseTakeover(connection, { namespace, runId, ofRun }, planned, signal);
     const otherTypes = otherTypesOf(planned);
-    const record: RunUndo = { kind: 'kubeconfig-run', ...target, namespace, runId, otherTypes };
+    const record: RunUndo = {
+      kind: 'kubeconfig-run',
+      ...target,
+      namespace,
+      runId,
+      otherTypes,
+      ...(isOwn && { isConfined: true }),
+    };
     const undoId = await options.undo.record(record);
     if (!adopted) await ensureNamespace(connection, namespace, runId, signal);
     const internal = serviceForwards(connection, namespace);
@@ -117,6 +143,7 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
     const { undo, log } = options;
     const releases = openReleases(connection, { ...target, namespace, runId, undo, log, admit });
     options.log(`using context ${context} (${kubernetes}), namespace ${namespace}`);
+    const ending = new AbortController();
     const provider = createApiProvider({
       environment: {
         provider: 'kubeconfig',
@@ -142,7 +169,7 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
       releases,
       owns: async (pod, during) => (adopted?.breakable && adopted.has(pod)) || ofRun(pod, during),
       ...(adopted && { sees: adopted.has }),
-      narrow: (selector) => `${selector},${runLabel}=${runId}`,
+      narrow: (selector) => `${selector},${runLabel}=${runId}${isOwn ? `,!${confiningLabel}` : ''}`,
       endpoint: async (service, during, servicePort) =>
         (await internal.open(service, during, servicePort)) ??
         awaitEndpoint(
@@ -161,13 +188,17 @@ export async function openKubeconfig(options: KubeconfigOptions): Promise<ApiPro
         ),
       forwardService: internal.openAny,
       end: async (kept, during) => {
+        ending.abort();
         await internal[Symbol.asyncDispose]();
         if (kept) return; // its undo stays in the journal
         await removeRun(connection, record, options.say ?? log, during, releases.uninstall);
         await options.undo.done(undoId);
       },
     });
-    return admission.around(provider);
+    const admitting = admission.around(provider);
+    if (!isOwn) return admitting;
+    const place = { connection, namespace, runId, image, ownPods: admission.ownPods };
+    return withConfinement(admitting, { ...place, planned, isOwn, ended: ending.signal });
   } catch (error) {
     await connection.close();
     throw error; // what was made stays in the journal for `clean`
@@ -248,29 +279,34 @@ async function refuseForeign(
 
 async function removeRun(
   connection: KubeConnection,
-  { namespace, runId, otherTypes }: RunUndo,
+  { namespace, runId, otherTypes, isConfined }: RunUndo,
   say: (line: string) => void,
   signal: AbortSignal,
   uninstall?: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const selector = `${runLabel}=${runId}`;
+  const awaitGone = (pods: string, hurry = false) => {
+    const what = `the run's pods in namespace ${namespace} to be gone`;
+    return waitFor({ what, timeoutMs: goneTimeoutMs, everyMs: 250, signal }, async () => {
+      const left = (await listObjects(connection, namespace, 'Pod', pods, signal)).map(
+        ({ metadata: { name, uid = '' } }) => ({ name, uid }),
+      );
+      for (const pod of hurry ? left : [])
+        await deleteObject(connection, namespace, knownResource('Pod'), pod, 1, signal);
+      if (left.length === 0) return { done: true, value: null };
+      return { done: false, seen: left.map(({ name }) => name).join(', ') };
+    });
+  };
   const removeObjects = async () => {
     await uninstall?.(signal);
+    if (isConfined) {
+      // A pod that is ending runs its preStop hook, so our policies must outlast it.
+      const others = `${selector},!${confiningLabel}`;
+      await removeSelected(connection, namespace, others, signal, otherTypes);
+      await awaitGone(`${confinedLabel}=${runId}`, true);
+    }
     await removeSelected(connection, namespace, selector, signal, otherTypes);
   };
-  if (await removeWithNamespace(connection, { namespace, runId }, removeObjects, say, signal))
-    return;
-  await waitFor(
-    {
-      what: `the run's pods in namespace ${namespace} to be gone`,
-      timeoutMs: goneTimeoutMs,
-      everyMs: 250,
-      signal,
-    },
-    async () => {
-      const left = await listObjects(connection, namespace, 'Pod', selector, signal);
-      if (left.length === 0) return { done: true, value: null };
-      return { done: false, seen: left.map(({ metadata }) => metadata.name).join(', ') };
-    },
-  );
+  if (!(await removeWithNamespace(connection, { namespace, runId }, removeObjects, say, signal)))
+    await awaitGone(selector);
 }

@@ -4,7 +4,7 @@ import { podLogs } from '../../kube/client/logs.ts';
 import { knownResource } from '../../kube/client/read.ts';
 import { resourcePath } from '../../kube/client/resource.ts';
 import { runLabel } from '../../kube/labels.ts';
-import { withoutSidecars } from '../../kube/no-sidecars.ts';
+import { smallPod } from '../../kube/own-pods/small-pod.ts';
 import { readPodBundle } from '../../kube/shipped-files.ts';
 import { DeadlineError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -199,44 +199,17 @@ function reaperObjects({
       subjects: [{ kind: 'ServiceAccount', name }],
     },
     { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'pod.cjs': program } },
-    withoutSidecars({
-      apiVersion: 'v1',
-      kind: 'Pod',
+    smallPod({
       metadata: { name, labels: { ...metadata.labels, ...reaperLabels } },
-      spec: {
-        serviceAccountName: name,
-        enableServiceLinks: false,
-        terminationGracePeriodSeconds: 2,
-        securityContext: {
-          runAsNonRoot: true,
-          runAsUser: 1000,
-          runAsGroup: 1000,
-          seccompProfile: { type: 'RuntimeDefault' },
-        },
-        containers: [
-          {
-            name: container,
-            image,
-            command: ['node', '/app/pod.cjs', 'reaper'],
-            env: [
-              {
-                name: 'POD_NAMESPACE',
-                valueFrom: { fieldRef: { fieldPath: 'metadata.namespace' } },
-              },
-              { name: 'LEASE', value: name },
-              { name: 'SILENCE_MS', value: String(silenceMs) },
-            ],
-            securityContext: {
-              allowPrivilegeEscalation: false,
-              readOnlyRootFilesystem: true,
-              capabilities: { drop: ['ALL'] },
-            },
-            resources: { requests: { cpu: '10m', memory: '48Mi' } },
-            volumeMounts: [{ name: 'app', mountPath: '/app', readOnly: true }],
-          },
-        ],
-        volumes: [{ name: 'app', configMap: { name } }],
-      },
+      image,
+      program: container,
+      bundle: name,
+      env: [
+        { name: 'POD_NAMESPACE', valueFrom: { fieldRef: { fieldPath: 'metadata.namespace' } } },
+        { name: 'LEASE', value: name },
+        { name: 'SILENCE_MS', value: String(silenceMs) },
+      ],
+      spec: { serviceAccountName: name },
     }),
   ];
 }

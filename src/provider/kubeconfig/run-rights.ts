@@ -10,6 +10,11 @@ import { needsClaimList } from './takeover.ts';
 const own = ['get', 'list', 'create', 'patch', 'delete'] as const;
 
 export const generatorRights = rights('batch', 'jobs', ...own);
+export const policyRights = rights('networking.k8s.io', 'networkpolicies', ...own);
+export const withoutPolicies = {
+  networkpolicies:
+    'NetworkPolicies confine the pods of your set-up. Allow them, or set `confine: false`',
+};
 export const withoutGenerators = {
   jobs: 'The load comes from a Job. Allow Jobs, or pass `--expose app` (without --generators)',
 };

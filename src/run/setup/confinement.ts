@@ -1,4 +1,5 @@
 /** Keeps the pods of a run inside the test cluster, and records how far that held. */
+import { isPolicy } from '../../kube/egress.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { podState } from '../../kube/pod-state.ts';
 import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';
@@ -8,7 +9,7 @@ import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isPodOf, type PodState, restartsOf, workloadOf } from '../../model/kube/pod.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
-import { warnsOfGaps } from '../../model/provider-traits.ts';
+import { isConfinedByPolicy, warnsOfGaps } from '../../model/provider-traits.ts';
 import { probeFields } from '../../source/server/probe-facts.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { PreparedStep } from '../../source/step.ts';
@@ -79,10 +80,10 @@ export function confinementGaps(
     : [];
 }
 
-/** A reused cluster may have any driver. */
+/** A reused cluster and the user's own may have any driver. */
 function gaplessVolumes(declared: Declared): readonly string[] {
   const { plan } = declared;
-  return plan.provider.reuseCluster
+  return plan.provider.reuseCluster || plan.provider.name === 'kubeconfig'
     ? localVolumes
     : harmlessVolumes(plan, declaredObjects(declared));
 }
@@ -92,17 +93,22 @@ export function gapWarnings(plan: Plan, gaps: readonly string[]): readonly strin
 }
 
 function gapsOf(
-  { provider }: Plan,
+  plan: Plan,
   objects: readonly KubeObject[],
   harmless: readonly string[],
 ): readonly string[] {
-  if (provider.name === 'kubeconfig')
+  const { provider } = plan;
+  if (provider.name === 'kubeconfig' && (plan.setup.drill || !isConfinedByPolicy(plan)))
     return ['the network of your own cluster stays open; use --provider kind or embedded'];
   return [
     ...(provider.reuseCluster
       ? ['a reused cluster may run other pods; leave --reuse-cluster out']
       : []),
     ...new Set(objects.flatMap((object) => gapsOfObject(object, harmless))),
+    ...objects
+      .filter((one) => isConfinedByPolicy(plan) && !isPolicy(one))
+      .filter(({ kind }) => kind.endsWith('NetworkPolicy'))
+      .map((one) => `${objectName(one)} may allow more than our policy; leave it out of the test`),
   ];
 }
 
@@ -182,7 +188,8 @@ export async function confine(
     gaps.add(gap);
   };
   confinementGaps(declared, provider.name).forEach(warn);
-  recorder.record({ kind: 'confinement', gaps: [...gaps], refused: [] });
+  const how = isConfinedByPolicy(declared.plan) && ({ byPolicy: true } as const);
+  recorder.record({ kind: 'confinement', gaps: [...gaps], refused: [], ...how });
   const harmless = gaplessVolumes(declared);
   const gapsIn = (object: KubeObject) => gapsOfObject(object, harmless);
   const named = declaredObjects(declared).filter((one) => gapsIn(one).length > 0);
@@ -191,7 +198,7 @@ export async function confine(
     const seen = await provider.readConfinement?.(until);
     if (!seen) return;
     const unnamed = seen.pods.filter((pod) => !named.some((one) => isPodOf(one, podState(pod))));
-    [...unnamed, ...seen.volumes].flatMap(gapsIn).forEach(warn);
+    [...[...unnamed, ...seen.volumes].flatMap(gapsIn), ...(seen.gaps ?? [])].forEach(warn);
     const pods = seen.pods.map(podState);
     const refused = seen.refused.map(({ source, host, port }) => {
       const pod = pods.find(({ ips }) => ips.includes(source));

@@ -3,10 +3,11 @@ import { mappedOwnImage } from '../../kube/images.ts';
 import { UsageError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
+import { isConfinedByPolicy } from '../../model/provider-traits.ts';
 import { withStandInNotices } from '../../provider/embedded/stand-in-notices.ts';
 import type { Provider } from '../../provider/provider.ts';
 import type { ProviderContext } from '../run-options.ts';
-import { admissionOptions } from './harness/admission-options.ts';
+import { admissionOptions, isOwnObject } from './harness/admission-options.ts';
 import { explainingFallback } from './no-provider.ts';
 
 /** Opens the provider. The large Kubernetes client is loaded only where it is needed. */
@@ -63,6 +64,7 @@ export async function openProvider(
         say: run.say,
         podImage: mappedOwnImage(plan.setup.images),
         admission: await admissionOptions(plan),
+        ...(isConfinedByPolicy(plan) && { confinesAllBut: isOwnObject }),
         generators: plan.load.generators !== undefined,
         holds: stepsOf(plan.faults).some(({ fault, hold }) =>
           findFault(fault).needs(hold).includes('hold'),

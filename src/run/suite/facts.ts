@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defaultFault, type FaultClass } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
+import { keepingConfinement } from '../../model/provider-traits.ts';
 import { inferredClaims } from '../../source/parts/inferred-claims.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
 import { installOnly } from '../../source/plan-from.ts';
@@ -65,7 +66,7 @@ async function installed(plan: Plan, options: Options): Promise<Setup | null> {
   };
   try {
     await launch(
-      { ...(await installOnly(plan)), reportDir: join(folder, 'report') },
+      { ...(await installOnly(keepingConfinement(plan))), reportDir: join(folder, 'report') },
       { ...options, onEnd, leavesStalls: true },
     );
     return seen;

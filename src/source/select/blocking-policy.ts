@@ -1,5 +1,6 @@
 /** Evaluates NetworkPolicies on manifests. What only a cluster knows counts as allowed. */
 
+import { directionsOf, selectorOf } from '../../kube/egress.ts';
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { podSpecOf } from '../../kube/resolved/objects.ts';
 import { portNumber } from '../../kube/service-ports.ts';
@@ -9,6 +10,8 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { expressionsOf, matchesSelector, satisfies } from '../../model/kube/label-selector.ts';
 import { groupOf, podLabelsOf } from './object-facts.ts';
 import { indexBySelector } from './pod-selectors.ts';
+
+export { directionsOf };
 
 interface Connection {
   readonly from: KubeObject;
@@ -89,7 +92,7 @@ const isolationsIn = cachedByObject((index: SourceIndex) => {
     index.objects.filter(
       (one) => one.kind === 'NetworkPolicy' && groupOf(one) === 'networking.k8s.io',
     ),
-    podSelectorOf,
+    selectorOf,
   );
   return cachedByObject((own: KubeObject) => {
     const policies = policiesFor(own).filter((one) => index.areNear(own, one));
@@ -112,20 +115,10 @@ function isolation(all: readonly KubeObject[], own: KubeObject, direction: 'Ingr
     return (listed.length > 0 ? listed : [null]).map((peer) => ({ peer, ports: rule.ports }));
   });
   return {
-    policy: policies.find((one) => matchesSelector(podSelectorOf(one), podLabelsOf(own))),
+    policy: policies.find((one) => matchesSelector(selectorOf(one), podLabelsOf(own))),
     rules,
     peersFor: indexBySelector(peers, ({ peer }) => peer?.podSelector),
   };
-}
-
-function podSelectorOf({ spec }: KubeObject): unknown {
-  return asMap(spec).podSelector ?? {};
-}
-
-export function directionsOf({ spec }: KubeObject): readonly unknown[] {
-  const { policyTypes, egress } = asMap(spec);
-  if (asList(policyTypes).length > 0) return asList(policyTypes);
-  return asList(egress).length > 0 ? ['Ingress', 'Egress'] : ['Ingress'];
 }
 
 /** An empty list of peers or ports allows all. */

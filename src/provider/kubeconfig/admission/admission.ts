@@ -45,7 +45,7 @@ type Search =
   | { readonly refusals: readonly string[] };
 
 /** The other containers get their limits from the plan, before they come here. */
-const memoryMib = { reaper: 256 } as const;
+const memoryMib = { reaper: 256, trial: 256 } as const;
 /** A patch that meets one rule may bring out the next. */
 const maxAmendments = 3;
 const withoutOptions: AdmissionOptions = { patch: {}, dataBytes: 0, originOf: () => null };

@@ -3,8 +3,10 @@ import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../../../model/plan.ts';
+import { reaperLabels } from '../../../model/reaper.ts';
 import type { AdmissionOptions } from '../../../provider/kubeconfig/admission/admission.ts';
 import { generatorPart, partLabel } from '../../../source/parts/part.ts';
+import { isOwnPolicy } from './network-policies.ts';
 
 const ownParts: readonly unknown[] = ['app', 'observer', generatorPart];
 
@@ -26,6 +28,11 @@ export async function admissionOptions(plan: Plan): Promise<AdmissionOptions> {
 /** Whether this is a pod that we add to the set-up, or its workload. */
 export function isOwnPod(object: KubeObject): boolean {
   return ownParts.includes(partOf(object));
+}
+
+/** Whether this is a pod, workload or NetworkPolicy that we add, and so not to be confined. */
+export function isOwnObject(object: KubeObject): boolean {
+  return isOwnPod(object) || partOf(object) === reaperLabels[partLabel] || isOwnPolicy(object);
 }
 
 function partOf(object: KubeObject): unknown {

@@ -1,4 +1,11 @@
 import { createHash } from 'node:crypto';
+import {
+  directionsOf,
+  dnsPorts,
+  isolatesEgress,
+  isPolicy,
+  selectorOf,
+} from '../../../kube/egress.ts';
 import { withSourceOf } from '../../../kube/manifest-source.ts';
 import { asList, asMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
@@ -32,10 +39,6 @@ const appPort = 5000;
 const appServicePort = 80;
 /** The observer, the generators and the prober listen on it. */
 const controlPort = 8080;
-/** OpenShift's DNS pods listen on 5353. */
-const dnsPorts = [53, 5353].flatMap((port) =>
-  ['UDP', 'TCP'].map((protocol) => ({ protocol, port })),
-);
 const nodePortRange = { protocol: 'TCP', port: 30_000, endPort: 32_767 };
 /** Istio's ambient mode and Linkerd carry the traffic between pods on a port of their own. */
 const ambientTunnelPort = 15_008;
@@ -136,12 +139,15 @@ function tcp(ports: readonly number[]): readonly object[] {
   return [...new Set(ports)].map((port) => ({ protocol: 'TCP', port }));
 }
 
-/** Without a list of types, a policy is about egress if it has such rules. */
 function isolatesReaper(object: KubeObject): boolean {
-  const { policyTypes, egress } = asMap(object.spec);
-  const types = asList(policyTypes);
-  const isOfEgress = types.length === 0 ? asList(egress).length > 0 : types.includes('Egress');
-  return isPolicy(object) && isOfEgress && matchesSelector(selectorOf(object), reaperLabels);
+  return isolatesEgress(object) && matchesSelector(selectorOf(object), reaperLabels);
+}
+
+/** Whether this is one of the policies that `ownPodsPolicies` and `loadPolicies` make. */
+export function isOwnPolicy(object: KubeObject): boolean {
+  const { name, labels } = object.metadata;
+  const isOwn = ['rkc-own', 'rkc-image-probes', 'rkc-reaper'].includes(name);
+  return isPolicy(object) && (isOwn || labels?.[loadPolicyLabel] !== undefined);
 }
 
 /**
@@ -196,19 +202,8 @@ function admittingLoad(isolated: unknown, app: KubeObject) {
   };
 }
 
-/** Calico and Antrea have kinds of the same name, with other fields. */
-function isPolicy(object: KubeObject): boolean {
-  return object.kind === kind && object.apiVersion === apiVersion;
-}
-
-/** The API server adds `Ingress` to an empty list of types. */
 function isolatesIngress(object: KubeObject): boolean {
-  const types = asList(asMap(object.spec).policyTypes);
-  return isPolicy(object) && (types.length === 0 || types.includes('Ingress'));
-}
-
-function selectorOf(policy: KubeObject): unknown {
-  return asMap(policy.spec).podSelector ?? {};
+  return isPolicy(object) && directionsOf(object).includes('Ingress');
 }
 
 /** Helm deletes such a hook as soon as the hooks of its event have run. */

@@ -18,7 +18,7 @@ const socketMib = 1 / 16;
 export function memoryLimitsMib(
   { rate, maxInFlight, requestTimeoutMs, dataBytes }: Plan['load'],
   servers: readonly KubeObject[],
-): Readonly<Record<Exclude<OwnContainer, 'reaper'>, number>> {
+): Readonly<Record<Exclude<OwnContainer, 'reaper' | 'trial'>, number>> {
   const pods = servers.reduce((sum, { spec }) => sum + Number(asMap(spec).replicas ?? 1), 0);
   const inFlight = Math.min(maxInFlight, (rate * requestTimeoutMs) / 1000);
   const loadMib = rate * queueMibPerRate + inFlight * socketMib;

@@ -14,10 +14,11 @@ function judged(name, ...readings) {
 function judgedWith(evidence, readings) {
   const { pod } = evidence.events.findLast((one) => one.kind === 'pod' && one.part === 'redis');
   const server = { name: pod.name, uid: pod.uid, workload: 'redis', runs: false };
-  const events = readings.map(({ gaps = [], of }) => ({
+  const events = readings.map(({ gaps = [], of, byPolicy }) => ({
     atUs: 0,
     kind: 'confinement',
     gaps,
+    byPolicy,
     refused:
       of === undefined ? [] : [{ host: '192.0.2.1', port: 443, pod: of && { ...server, ...of } }],
   }));
@@ -48,6 +49,18 @@ test.each([
   expect(/provider\.confine .* 192\.0\.2\.1:443/.test(result.reasons.join())).toBe(
     verdict === 'inconclusive',
   );
+});
+
+test.each([
+  ['not-executable', 'inconclusive'],
+  ['no-replicas', 'inconclusive'],
+  ['unknown-directive', 'fail'],
+  ['no-rewrite', 'fail'],
+  ['control-single', 'pass'],
+])('under a policy, which shows no refusal, %s is judged as %s', (name, verdict) => {
+  const result = judged(name, { byPolicy: true }, {});
+  expect(result.verdict).toBe(verdict);
+  expect(result.reasons.join().includes('confine: false')).toBe(verdict === 'inconclusive');
 });
 
 test('the result keeps what a stopped node forgot, and a gap is never confined', () => {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { ownAddressesOf } from '../../../../src/kube/own-addresses.ts';
+import { isConfinedByPolicy, keepingConfinement } from '../../../../src/model/provider-traits.ts';
 import { formatPlan } from '../../../../src/plan/format.ts';
 import { withGuardsOf } from '../../../../src/plan/resolve.ts';
 import {
@@ -45,12 +46,14 @@ test("the replay of a derived run holds the drill's Jobs", async () => {
 test.each([
   [{ reuseCluster: 'kept' }, [], 'a reused cluster'],
   [{}, [onHost], 'the network of its node'],
-  [{ provider: 'kubeconfig', allowContext: 'test' }, [remote], 'your own cluster'],
+  [{ provider: 'kubeconfig', allowContext: 'test' }, [remote], 'a volume outside'],
 ])(
   '%j with %j refuses a drill, and is a gap of another confined plan',
   async (values, objects, gap) => {
     const drill = await declared({ ...values, fault: 'all-delete-with-claims' }, objects);
-    await expect(refuseGaps(drill, signal)).rejects.toThrow(gap);
+    await expect(refuseGaps(drill, signal)).rejects.toThrow(
+      values.provider ? 'your own cluster' : gap,
+    );
     const confined = await declared({ ...values, confine: true }, objects);
     await refuseGaps(confined, signal);
     expect(confinementGaps(confined, confined.plan.provider.name).join()).toContain(gap);
@@ -64,6 +67,34 @@ test.each([
     expect(gapWarnings(byDefault.plan, gaps)).toHaveLength(objects[0] === onHost ? 1 : 0);
   },
 );
+
+const theirs = { provider: 'kubeconfig', allowContext: 'test' };
+
+test.each([
+  [{}, true],
+  [{ assertOnly: true, confine: true }, true],
+  [{ assertOnly: true }, false],
+  [{ confine: false }, false],
+  [{ manifests: undefined, confine: true }, false],
+  [{ manifests: undefined, existing: true, confine: true }, false],
+])(
+  "on the user's cluster, %j decides on a policy, also for a derived install",
+  async (values, expected) => {
+    const run = await declared({ ...theirs, ...values });
+    expect(isConfinedByPolicy(run.plan)).toBe(expected);
+    expect(isConfinedByPolicy(await installOnly(keepingConfinement(run.plan)))).toBe(expected);
+    const isOpen = !expected && values.confine !== false;
+    expect(confinementGaps(run, 'kubeconfig').join().includes('stays open')).toBe(isOpen);
+  },
+);
+
+test('a policy of another API group is a gap, because it is not narrowed', async () => {
+  const cilium = { ...object('CiliumNetworkPolicy', {}), apiVersion: 'cilium.io/v2' };
+  const standard = { ...object('NetworkPolicy', {}), apiVersion: 'networking.k8s.io/v1' };
+  expect(confinementGaps(await declared(theirs, [cilium, standard]), 'kubeconfig')).toEqual([
+    expect.stringContaining('CiliumNetworkPolicy store'),
+  ]);
+});
 
 test('steps refuse only a drill, and a node fault or a local volume does not', async () => {
   await expect(refuseGaps(await declared({ backup: 'b', setupSteps: [] }), signal)).rejects.toThrow(

@@ -7,9 +7,10 @@ import { asMap } from '../../../../../src/model/json-value.ts';
 import type { Plan } from '../../../../../src/model/plan.ts';
 import { redactor } from '../../../../../src/redact/redact.ts';
 import { secretsOf } from '../../../../../src/redact/secrets.ts';
-import { isExposed } from '../../../../../src/run/setup/harness/exposure.ts';
+import { isExposed, withExposure } from '../../../../../src/run/setup/harness/exposure.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
 import { planFrom } from '../../../../../src/source/plan-from.ts';
+import { selectionRemarks } from '../../../../../src/source/select/plan-selection.ts';
 import type { Setup } from '../../../../../src/source/setup.ts';
 import { plan } from '../../../checker/script-plan.ts';
 
@@ -264,5 +265,49 @@ spec: {type: LoadBalancer, selector: {app: myapp}, ports: [{port: 80}]}
       'kept.yaml',
     );
     expect((await existing(null, {}, {}, [...running, ...kept])).app).toEqual(app);
+  },
+);
+
+const claiming = parseManifests(
+  `
+{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: a}, spec: {rules: [{host: shop.example}]}}
+---
+{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: b}}
+---
+{apiVersion: route.openshift.io/v1, kind: Route, metadata: {name: c}}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: d
+  annotations: {external-dns.alpha.kubernetes.io/hostname: redis.example, pool/ips: 192.0.2.3, team: shop}
+spec: {type: LoadBalancer, externalIPs: [192.0.2.1], loadBalancerIP: 192.0.2.2, ports: [{port: 6379}]}
+`,
+  'claiming.yaml',
+);
+
+test('no outside name or address is claimed, even by an exposed Service, and the remark names each', () => {
+  const { objects, remarks } = withExposure([...claiming, ...running], {
+    ...plan,
+    provider: provider({ expose: ['redis'] }),
+  });
+  expect(objects).toEqual([
+    {
+      ...claiming[3],
+      metadata: { name: 'd', annotations: { team: 'shop' } },
+      spec: { type: 'LoadBalancer', ports: [{ port: 6379 }] },
+    },
+    ...running,
+  ]);
+  expect(selectionRemarks(remarks).join()).toMatch(
+    /Ingress a, HTTPRoute b, Route c, externalIPs of Service d, loadBalancerIP .*hostname .*ips of Service d; --expose hosts/,
+  );
+});
+
+test.each<Settings>([{ expose: ['redis', 'hosts'] }, { name: 'kind' }])(
+  'with %j outside names are deployed as written',
+  (settings) => {
+    const { objects, remarks } = withExposure(claiming, { ...plan, provider: provider(settings) });
+    expect([objects, remarks]).toEqual([claiming, []]);
   },
 );
