@@ -1779,7 +1779,7 @@ export type Report = {
       readonly allowContext: null | string;
       readonly namespace: null | string;
       readonly loadImages: ReadonlyArray<string>;
-      readonly expose?: ReadonlyArray<"app" | "redis"> | undefined;
+      readonly expose?: ReadonlyArray<"app" | "hosts" | "redis"> | undefined;
       readonly sourceRanges?: ReadonlyArray<string> | undefined;
       readonly serviceAnnotations?: ReadonlyArray<string> | undefined;
       readonly podPatch?: string | undefined;

@@ -736,7 +736,12 @@ request4,response);sendText(response,404,`there are: ${Object.keys(routes).join(
 `)},integer(env,"PORT",8080,{low:0,high:65535}),host);return{port:service.port,stop:async(_lameDuckMs,graceMs2)=>{servers.stop(),log.close(),await armed.runAll(),
 await removeKeys(),await data.stop(servers.masters()),await service.stop(0,graceMs2)}}}function sequence(request4,lastSeq){let text2=new URL(request4.url??"/","\
 http://observer").searchParams.get("from")??"1",from=Number(text2);if(/^\d+$/.test(text2)&&from>=1&&from<=lastSeq+1)return from;throw new UsageError(`from must \
-be 1..${lastSeq+1}, not '${text2}'; did the observer restart?`)}var import_node_http5=require("node:http"),import_node_net3=require("node:net");function isRedirect({status=0}){return status>=300&&status<400&&status!==304}function answerText({status,location}){return`status ${status}${location===void 0?"":
+be 1..${lastSeq+1}, not '${text2}'; did the observer restart?`)}var import_node_net3=require("node:net");var trialPorts={allowed:8080,forbidden:8081};function repeat(name,everyMs5,look){let stopped=!1;return(async()=>{for(;!stopped;)await look().catch(error2=>console.error(`${name}: ${describeError(error2)}`)),
+await systemClock.sleep(everyMs5)})(),{port:0,stop:async()=>{stopped=!0}}}async function startPolicyTrial(env){let{allowed,forbidden}=trialPorts,{TARGET:target,KUBERNETES_SERVICE_HOST:api=""}=env;if(!target){for(let port of[forbidden,
+allowed])(0,import_node_net3.createServer)(one2=>one2.destroy()).listen(port);return{port:allowed,stop:async()=>{}}}return repeat("trial",50,async()=>{let ofApi=dial(
+api,Number(env.KUBERNETES_SERVICE_PORT)),round=await Promise.all([dial(target,allowed),dial(target,forbidden),ofApi]);console.log(round.join(""))})}function dial(host,port){
+let socket=(0,import_node_net3.connect)({host,port,timeout:1e3});return new Promise(done=>{socket.on("connect",()=>done(1)),socket.on("error",()=>done(0)).on("t\
+imeout",()=>done(0))}).finally(()=>socket.destroy())}var import_node_http5=require("node:http"),import_node_net4=require("node:net");function isRedirect({status=0}){return status>=300&&status<400&&status!==304}function answerText({status,location}){return`status ${status}${location===void 0?"":
 ` (a redirect to ${location})`}`}var timeoutHeader="x-rkc-timeout-ms";var proberPort=8080;function requestVariable(index){return`RKC_PROBE_${index}`}var maxBodyBytes=1024*1024,outputBytes=32*1024;function startProber(env,host){let hasToken=tokenCheck(
 env.RKC_TOKEN),hasProberToken=tokenCheck(env.RKC_PROBER_TOKEN);return serveHttp(async(incoming,response)=>{if(incoming.url==="/healthz")return sendText(response,
 200,`ok
@@ -745,7 +750,7 @@ response);let json=index===void 0?void 0:env[requestVariable(index)];if(incoming
 `);let endpoint=ip!==void 0&&{host:ip,port:Number(port)},planned=JSON.parse(json),askedMs=hasProberToken(incoming)?Number(incoming.headers[timeoutHeader]):0,timeoutMs8=Math.
 max(askedMs||0,planned.timeoutMs);sendJson(response,await sendRequest({...planned,...endpoint,timeoutMs:timeoutMs8}))},integer(env,"PORT",proberPort,{low:0,high:65535}),
 host)}function sendRequest(probe){let{host,port,path,method,body,timeoutMs:timeoutMs8}=probe,length=body===null?{}:{"content-length":Buffer.byteLength(body)},headers={
-...probe.headers,...length};return new Promise(resolve2=>{let outgoing=(0,import_node_http5.request)({host,port,path,method,headers,agent:!1}),isResolved=(0,import_node_net3.isIP)(
+...probe.headers,...length};return new Promise(resolve2=>{let outgoing=(0,import_node_http5.request)({host,port,path,method,headers,agent:!1}),isResolved=(0,import_node_net4.isIP)(
 host)!==0,awaited="no answer",end=result=>{clearTimeout(timer),resolve2(result),outgoing.destroy()},timer=setTimeout(afterSockets,timeoutMs8,()=>{let within2=`w\
 ithin ${formatMs(timeoutMs8)}`;end(isResolved?{outcome:"timeout",reason:`${awaited} ${within2}`}:{outcome:"untried",reason:`the cluster's DNS did not answer ${within2}`})});
 outgoing.on("socket",socket=>socket.once("lookup",()=>{isResolved=!0})),outgoing.on("error",error2=>end(resultOfError(error2))),outgoing.on("upgrade",(_,socket)=>{
@@ -761,7 +766,7 @@ end({...answer,outcome:"failed",reason,...!isRedirect(answer)&&{output}})},judge
 expect!==null?fail(`${answerText(answer)} without the expected text`):end({...answer,outcome:"ok"}):fail(`${answerText(answer)}${instead}`)};response.on("data",
 chunk=>{bytes<outputBytes&&chunks.push(chunk),bytes+=chunk.length,recent=Buffer.concat([recent.subarray(Math.max(0,recent.length-wanted.length)),chunk]),isExpected&&
 expect!==null&&recent.includes(wanted)?end({...answer,outcome:"ok"}):bytes>=maxBodyBytes&&judge()}),response.on("end",judge),response.on("error",()=>fail(`statu\
-s ${status}, but the connection closed within the body`))}var import_node_net5=require("node:net");var import_node_net4=require("node:net");function keepConnection(address2,login2,timeoutMs8){let connection=null,close=()=>{connection?.close(),connection=null},limits={connectTimeoutMs:timeoutMs8,commandTimeoutMs:timeoutMs8};
+s ${status}, but the connection closed within the body`))}var import_node_net6=require("node:net");var import_node_net5=require("node:net");function keepConnection(address2,login2,timeoutMs8){let connection=null,close=()=>{connection?.close(),connection=null},limits={connectTimeoutMs:timeoutMs8,commandTimeoutMs:timeoutMs8};
 return{close,async ask(argv){try{return connection?.isReady||close(),connection??=await openConnection({...login2,...limits,address:address2}),await connection.
 send(argv)}catch{return close(),null}}}}var everyMs2=100,timeoutMs5=1e3,SentinelVotes=class{#options;#onChange;#votes;#named=null;#stopped=!1;constructor(options,onChange){this.#options=options,this.#onChange=
 onChange,this.#votes=options.sentinels.map(()=>null),options.sentinels.forEach((sentinel,index)=>{this.#follow(sentinel,index)})}get named(){return this.#named}stop(){
@@ -769,7 +774,7 @@ this.#stopped=!0}async#follow(address2,index){let{login:login2,name}=this.#optio
 ask(masterQuestion(name));this.#take(index,await reply.then(masterAddress).catch(()=>null)),await systemClock.sleep(everyMs2)}connection.close()}#take(index,vote){
 if(this.#stopped)return;this.#votes[index]=vote;let named2=majorityOf(this.#votes);addressText(named2)!==addressText(this.#named)&&(this.#named=named2,this.#onChange(
 named2))}};function majorityOf(votes){let given=votes.filter(vote=>vote!==null);return given.find(one2=>given.filter(other=>addressText(other)===addressText(one2)).
-length*2>votes.length)??null}function addressText(address2){return address2===null?"":formatAddress(address2)}var Passages=class{#all=new Set;open(client,master){let server=(0,import_node_net4.connect)({...master.address,noDelay:!0,keepAlive:!0}),passage={client,server,
+length*2>votes.length)??null}function addressText(address2){return address2===null?"":formatAddress(address2)}var Passages=class{#all=new Set;open(client,master){let server=(0,import_node_net5.connect)({...master.address,noDelay:!0,keepAlive:!0}),passage={client,server,
 quiet:!0};this.#all.add(passage);let timer=setTimeout(()=>this.#cut(passage),timeoutMs5);server.once("connect",()=>{if(clearTimeout(timer),!master.holds())return this.#cut(
 passage);client.pipe(server),server.pipe(client)}),client.on("data",()=>{passage.quiet=!1}),server.on("data",()=>{passage.quiet=!0}),client.pause(),server.on("e\
 rror",()=>{}),client.on("close",()=>this.#cut(passage)),server.on("close",()=>{clearTimeout(timer),this.#all.delete(passage),client.destroySoon()})}cutAll(){let{
@@ -789,7 +794,7 @@ why)}};function isMaster2(role){return Array.isArray(role)&&role[0]==="master"}v
 `,sweepMs=20;async function startProxy(env,host){let logins=loginsOf(env),ports2={low:0,high:65535},sentinels=addresses(env,"REDIS_SENTINELS"),passages=new Passages,
 master=new PresentMaster(logins.data,why=>{console.log(`proxy: ${why}: ${passages.cutAll()} connections closed`)}),name=env.REDIS_MASTER_NAME||"mymaster",votes=new SentinelVotes(
 {sentinels,name,login:logins.sentinel},named2=>{console.log(`proxy: the Sentinels name ${named2===null?"nobody":formatAddress(named2)}`),master.name(named2)}),lead=async client=>{
-client.on("error",()=>{});let found2=await master.verified();client.destroyed||(found2===null?refuse(client):passages.open(client,found2))},clients=new Set,server=(0,import_node_net5.createServer)(
+client.on("error",()=>{});let found2=await master.verified();client.destroyed||(found2===null?refuse(client):passages.open(client,found2))},clients=new Set,server=(0,import_node_net6.createServer)(
 {pauseOnConnect:!0,noDelay:!0},client=>{clients.add(client),client.once("close",()=>clients.delete(client)),lead(client)}),stopLooking=()=>{votes.stop(),master.
 stop()};try{await listen(server,integer(env,"PORT",6379,ports2),host);let health=await serveHttp(({url},response)=>{if(url==="/healthz")return sendText(response,
 200,`ok
@@ -806,8 +811,7 @@ method,path,body,contentType="application/json"},keepAlive){let token=(0,import_
 `${accountFolder}/ca.crt`,"utf8"),data=body===void 0?"":JSON.stringify(body);return new Promise((resolve2,reject)=>{let sent=(0,import_node_https.request)({...where,
 ...!keepAlive&&{agent:!1},ca,method,path,timeout:timeoutMs6,headers:{authorization:`Bearer ${token}`,...data===""?{}:{"content-type":contentType,"content-length":Buffer.
 byteLength(data)}}},response=>{let text2="";response.setEncoding("utf8").on("data",part=>{text2+=part}),response.on("end",()=>resolve2({status:response.statusCode??
-0,text:text2})),response.on("error",reject)});sent.on("timeout",()=>sent.destroy(new Error(`no answer in ${timeoutMs6} ms`))),sent.on("error",reject),sent.end(data)})}function repeat(name,everyMs5,look){let stopped=!1;return(async()=>{for(;!stopped;)await look().catch(error2=>console.error(`${name}: ${describeError(error2)}`)),
-await systemClock.sleep(everyMs5)})(),{port:0,stop:async()=>{stopped=!0}}}var everyMs3=2e3,heldAnnotation="redis-k8s-chaos/held";async function startReaper(env,call2=apiByOwnAccount(env,{keepAlive:!1}),nowMs=()=>performance.now(),log=console.
+0,text:text2})),response.on("error",reject)});sent.on("timeout",()=>sent.destroy(new Error(`no answer in ${timeoutMs6} ms`))),sent.on("error",reject),sent.end(data)})}var everyMs3=2e3,heldAnnotation="redis-k8s-chaos/held";async function startReaper(env,call2=apiByOwnAccount(env,{keepAlive:!1}),nowMs=()=>performance.now(),log=console.
 log){let namespace=requiredText(env,"POD_NAMESPACE"),lease=requiredText(env,"LEASE"),silenceMs=integer(env,"SILENCE_MS",3e4,{low:1,high:36e5}),leasePath=`/apis/\
 coordination.k8s.io/v1/namespaces/${namespace}/leases/${lease}`,renewed="",heardMs=nowMs(),status="",report=next=>{next!==status&&log(reaperStatusPrefix+next),status=
 next},look=async()=>{let{spec,metadata}=JSON.parse(await get2(call2,leasePath)),now=spec?.renewTime??"";if(now!==renewed&&(renewed=now,heardMs=nowMs()),nowMs()-
@@ -826,8 +830,8 @@ let[first]=Array.isArray(role)?role:[];return first==="slave"?"replica":first!==
 named2.host)||named2.host.split(".")[0]===own.name?"master":"none"}function ownIps(env){return(env.POD_IPS??env.POD_IP??"").split(",").filter(ip=>ip!=="")}function labelOwnPod(env){
 let call2=apiByOwnAccount(env),path=`/api/v1/namespaces/${requiredText(env,"POD_NAMESPACE")}/pods/${requiredText(env,"POD_NAME")}`;return async role=>{let patch={
 method:"PATCH",path,contentType:"application/merge-patch+json",body:{metadata:{labels:{"redis-role":role}}}};demandOk(patch,await call2(patch))}}var programs={"hit-counter":startHitCounter,observer:startObserver,"role-labeller":env=>startRoleLabeller(env),exporter:env=>startExporter(env),proxy:env=>startProxy(
-env),reaper:env=>startReaper(env),generator:env=>startGenerator(env),prober:env=>startProber(env)},lameDuckMs=400,graceMs=1e3;async function main(name){if(name===
-"remove-keys")return console.log(JSON.stringify(await sweepKeys(process.env)));let start=programs[name??""];if(!start)throw new UsageError(`usage: node pod.cjs ${Object.
-keys(programs).join("|")}`);let service=await start(process.env);console.log(`${name} listens on port ${service.port}`);let stop=()=>{service.stop(lameDuckMs,graceMs).
-then(()=>exitProcess(exitCodes.pass))};process.once("SIGTERM",stop),process.once("SIGINT",stop)}main(process.argv[2]).catch(error2=>{console.error(describeError(
-error2)),exitProcess(error2 instanceof UsageError?exitCodes.usage:exitCodes.error)});
+env),reaper:env=>startReaper(env),generator:env=>startGenerator(env),prober:env=>startProber(env),trial:startPolicyTrial},lameDuckMs=400,graceMs=1e3;async function main(name){
+if(name==="remove-keys")return console.log(JSON.stringify(await sweepKeys(process.env)));let start=programs[name??""];if(!start)throw new UsageError(`usage: nod\
+e pod.cjs ${Object.keys(programs).join("|")}`);let service=await start(process.env);console.log(`${name} listens on port ${service.port}`);let stop=()=>{service.
+stop(lameDuckMs,graceMs).then(()=>exitProcess(exitCodes.pass))};process.once("SIGTERM",stop),process.once("SIGINT",stop)}main(process.argv[2]).catch(error2=>{console.
+error(describeError(error2)),exitProcess(error2 instanceof UsageError?exitCodes.usage:exitCodes.error)});
