@@ -53,4 +53,4 @@ jobs:
           kind delete cluster --name pull
           echo "KIND_NODE_IMAGE=$image" >> "$GITHUB_ENV"
       - name: The tests on kind; ci.yml runs the Action without act
-        run: npm run test:nightly -- nightly-e2e --no-skip --may-skip test/e2e/act.test.ts --may-skip test/e2e/act-readme.test.ts --may-skip test/e2e/hardened-returns.test.ts --may-skip test/e2e/kubeconfig-confine.test.ts
+        run: npm run test:nightly -- nightly-e2e --no-skip --may-skip test/e2e/act.test.ts --may-skip test/e2e/act-readme.test.ts --may-skip test/e2e/hardened-returns.test.ts --may-skip test/e2e/kubeconfig-confine.test.ts --may-skip test/e2e/kubeconfig-confine.test.ts

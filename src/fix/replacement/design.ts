@@ -1,4 +1,6 @@
 /** Decides what the replacement of a set-up looks like. */
+
+import { directionsOf } from '../../kube/egress.ts';
 import { parseManifests } from '../../kube/manifest-text.ts';
 import { findingKeys } from '../../lint/proposals.ts';
 import { type JsonMap, valueAt } from '../../model/json-value.ts';
@@ -7,7 +9,6 @@ import type { Side } from '../../patch/migration/servers.ts';
 import type { Redact } from '../../redact/redact.ts';
 import { monitoredNames } from '../../source/routes/master-names.ts';
 import { routingOf } from '../../source/routes/routing.ts';
-import { directionsOf } from '../../source/select/blocking-policy.ts';
 import { isPlainImage } from '../../source/server/images.ts';
 import { spelledPasswords } from '../../source/server/passwords.ts';
 import { redisPort, sentinelPort } from '../../source/server/signs.ts';

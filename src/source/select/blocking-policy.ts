@@ -11,8 +11,6 @@ import { expressionsOf, matchesSelector, satisfies } from '../../model/kube/labe
 import { groupOf, podLabelsOf } from './object-facts.ts';
 import { indexBySelector } from './pod-selectors.ts';
 
-export { directionsOf };
-
 interface Connection {
   readonly from: KubeObject;
   readonly to: KubeObject;
