@@ -1,7 +1,7 @@
 /** What a release's default did, by the servers' own logs. Each comes before its consequences. */
 import { isDeniedReplay } from '../../expectations/log-lines.ts';
 import { redisConf, sentinelConf } from '../../model/verdict/fix.ts';
-import { checkedReplay, verifiedPeers } from '../../redis/versions.ts';
+import { checkedReplay, verifiedPeers } from '../../redis/changed-defaults.ts';
 import { inConfig } from '../fixes/advice.ts';
 import { isFromFiles } from '../seen/loss.ts';
 import { type Cause, checksOfSentinels } from './cause.ts';

@@ -5,7 +5,8 @@ import { withoutPrefix } from '../../expectations/log-lines.ts';
 import { refusalsIn, type StartRefusal } from '../../expectations/start-refusals.ts';
 import { isNeedlessPassword } from '../../expectations/workloads/redis-error.ts';
 import { redisConf } from '../../model/verdict/fix.ts';
-import { directiveTable, versionsByDirective, writableFolder } from '../../redis/versions.ts';
+import { writableFolder } from '../../redis/changed-defaults.ts';
+import { directiveTable, versionsByDirective } from '../../redis/versions.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import {
   type Advice,

@@ -17,7 +17,8 @@ import { shellWord } from '../../model/text/shell-word.ts';
 import { hiding } from '../../redact/filter.ts';
 import { exceptOwnWords } from '../../redact/own-words.ts';
 import type { Redact } from '../../redact/redact.ts';
-import { answeredVersion, changedDefaults, hasDefault } from '../../redis/versions.ts';
+import { changedDefaults, hasDefault } from '../../redis/changed-defaults.ts';
+import { answeredVersion } from '../../redis/versions.ts';
 import { serverRules } from '../catalogue.ts';
 import { lintSettings } from '../reported.ts';
 import {

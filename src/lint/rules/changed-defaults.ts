@@ -1,6 +1,11 @@
 /** What the image's release does to a set-up that works on others. Each effect has a rule. */
 import { redisConf, sentinelConf } from '../../model/verdict/fix.ts';
-import { type ChangedDefault, changedDefaults, effects, hasDefault } from '../../redis/versions.ts';
+import {
+  type ChangedDefault,
+  changedDefaults,
+  effects,
+  hasDefault,
+} from '../../redis/changed-defaults.ts';
 import { exposureTo } from '../../source/server/changed-defaults.ts';
 import { imageVersionOf, isUnknownRelease, newestVersionOf } from '../../source/server/version.ts';
 import { type LintRule, originOf } from '../rule.ts';

@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { mountAt } from '../../kube/resolved/mounts.ts';
 import type { Origin } from '../../kube/resolved/origin.ts';
 import { asMap } from '../../model/json-value.ts';
-import type { ChangedDefault, Setting } from '../../redis/versions.ts';
+import type { ChangedDefault, Setting } from '../../redis/changed-defaults.ts';
 import { likelyLines, linesIn } from './likely.ts';
 import { type Server, settingValue } from './server.ts';
 import { fileAt } from './trace.ts';

@@ -29,11 +29,9 @@ import {
   type ChangedDefault,
   defaultsOnlyIn,
   effects,
-  knownUpTo,
-  knows,
-  optionTooNew,
   writableFolder,
-} from '../../redis/versions.ts';
+} from '../../redis/changed-defaults.ts';
+import { knownUpTo, knows, optionTooNew } from '../../redis/versions.ts';
 import { operatorsIn } from '../parts/operators.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { awaitedKinds } from '../scheduling/planned-pods.ts';

@@ -10,7 +10,7 @@ import {
   hasDefault,
   verifiedPeers,
   writableFolder,
-} from '../../../src/redis/versions.ts';
+} from '../../../src/redis/changed-defaults.ts';
 import { freePorts, redisProgram } from '../support/redis-process.ts';
 
 /** Goal: the table says rightly which defaults this machine's server has, and each in RKC_TEST_SERVERS. */

@@ -1,6 +1,7 @@
 import { bitnamiModuleDirective } from '../../../../expectations/image-modules.ts';
 import { unresolvedHostText } from '../../../../expectations/start-refusals.ts';
-import { defaultsOnlyIn, hasTrait, knows, writableFolder } from '../../../../redis/versions.ts';
+import { defaultsOnlyIn, writableFolder } from '../../../../redis/changed-defaults.ts';
+import { hasTrait, knows } from '../../../../redis/versions.ts';
 import { failurePipe } from './busybox.ts';
 import type { Match } from './image-match.ts';
 import { type StandIn, youngerCommands } from './refusals.ts';

@@ -1,11 +1,6 @@
 import { InfrastructureError } from '../../../../model/errors.ts';
-import {
-  type ChangedDefault,
-  defaultsOnlyIn,
-  knows,
-  releases,
-  type ServerVersion,
-} from '../../../../redis/versions.ts';
+import { type ChangedDefault, defaultsOnlyIn } from '../../../../redis/changed-defaults.ts';
+import { knows, releases, type ServerVersion } from '../../../../redis/versions.ts';
 
 /**
  * Options of redis.conf that an image's server knows and the local program in its place does not.
