@@ -33,8 +33,8 @@ interface MergeInvocation {
  * `merge REPORT_DIR…`: merges the reports of a matrix into one verdict, one page and one set of
  * statistics in `reportDir`. The worst verdict decides the exit code. The parts of a suite are
  * joined into that suite instead.
- * @throws UsageError for a folder without a report, or when `reportDir` holds files that are not
- * ours.
+ * @throws UsageError for a folder without a report, or when `reportDir` has another's file under
+ * a name of ours.
  */
 export function mergeCommand(invocation: MergeInvocation): number {
   const { reportDirs, reportDir, json, verbose = false } = invocation;
