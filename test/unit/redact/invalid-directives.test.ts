@@ -86,7 +86,9 @@ test.each(['requirepass=tangerine', 'masterauth:tangerine', 'masterauth\ntangeri
   'the places that a run records lack the password of %j',
   (line) => {
     const objects = ownSetup('command', { conf: ['new-option 1', line] });
-    const anchors = placesOf({ objects, selector: null, app: { own: true } }).map(({ anchor }) => anchor);
+    const anchors = placesOf({ objects, selector: null, app: { own: true } }).map(
+      ({ anchor }) => anchor,
+    );
     expect(anchors).toContain('directive new-option');
     expect(anchors.join()).not.toContain('tangerine');
   },
