@@ -40,6 +40,7 @@ export const predictedCauses: Readonly<Record<string, readonly CauseId[]>> = {
   'service-removed': ['service-broken-by-upgrade'],
   'policy-blocks-client': ['workload-broken-by-upgrade', 'workload-not-ready'],
   'password-changed-on-one-side': ['app-login-refused', 'workload-refused'],
+  'rollout-meets-old-probe': ['rollout-deleted-unready-replicas'],
   'takeover-overlaps': [],
   'data-safeguard-removed': [],
   'last-copy-removed': [],
