@@ -25,7 +25,7 @@ spec:
       containers:
         - name: redis
           image: redis:8.0
-          command: [sh, -c, 'exec redis-server --no-such-setting "is$code"']
+          command: [sh, -c, 'exec redis-server --maxmemory "is$code"']
           envFrom: [{ secretRef: { name: licence } }]
 ---
 apiVersion: v1
