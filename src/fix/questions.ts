@@ -1,6 +1,8 @@
 /** What the owner should answer before reading the patch. */
+
+import { reportedPersistence } from '../model/directives.ts';
 import { changedWorkloads } from '../patch/migration/risks.ts';
-import { likelyLines } from '../source/server/likely.ts';
+import { likelyValue } from '../source/server/likely.ts';
 import { hasDataVolume } from '../source/server/persistence.ts';
 import type { Trial } from '../trials/trial.ts';
 import type { Patching } from './patching.ts';
@@ -22,12 +24,11 @@ export function disposableQuestions(patching: Patching, before?: Trial): readonl
   );
   return patching.servers().flatMap(({ name, isAlone, before: { server, facts } }) => {
     if (!isAlone || facts.hasClaim || hasDataVolume(server)) return [];
-    const declared = (setting: string): string =>
-      likelyLines(server, setting).at(-1)?.words[0] ?? '';
     const reported = before?.servers.find(({ workload }) => workload === name)?.settings;
+    const { appendOnly, snapshots } = reportedPersistence(reported ?? {});
     const asksToPersist =
-      (reported?.appendonly ?? declared('appendonly')) === 'yes' ||
-      (reported?.save !== '' && /^\d/.test(declared('save')));
+      (appendOnly ?? likelyValue(server, 'appendonly')) ||
+      (snapshots !== false && likelyValue(server, 'save'));
     return asksToPersist || !toPersist.some(({ workload }) => workload === name)
       ? []
       : `Is the data of ${name} disposable, as in a cache? It has no claim, and none of its settings asks for persistence. If so, it needs no volume: pass --loss any, or add this line to the plan:\nassert: { loss: any }`;

@@ -1,8 +1,8 @@
 /** Compares what the patch sets with what the servers report. */
 
 import { compareSettings } from '../expectations/kept-settings.ts';
+import { configBytes, usualSpelling } from '../model/directives.ts';
 import { type ServerSettings, secretValues } from '../model/event/settings.ts';
-import { configBytes } from '../model/server-facts.ts';
 import type { MadeChange } from '../patch/ports.ts';
 import { type SettingGoal, variableMark } from '../remedy/goal.ts';
 import { plural } from '../report/text/plural.ts';
@@ -78,7 +78,7 @@ function agrees(name: string, wanted: string, reported: string): boolean {
   if (reported === secretValues.current || reported === secretValues.other)
     return wanted.includes(variableMark);
   const normal = (text: string): string =>
-    text
+    usualSpelling(name, text)
       .replace(/^(""|'')$/, '')
       .replace(/^replica /, 'slave ')
       .split(' ')

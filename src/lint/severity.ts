@@ -48,7 +48,7 @@ export const whenOnlyCopy: ConditionalSeverity = {
     !isReplicated(server) &&
     !server.isCluster &&
     server.namespace.sentinelPods(null) === 0 &&
-    settingValue(server, 'maxmemory-policy', 'noeviction') === 'noeviction',
+    settingValue(server, 'maxmemory-policy') === 'noeviction',
 };
 
 /** A default run deletes the master's pod, and with it a Sentinel that runs there. */

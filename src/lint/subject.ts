@@ -66,7 +66,7 @@ export function subjectsOf(
           changed.has(name.replace('sentinel ', ''))
             ? { state: 'hidden', origin: null }
             : server.setting(name),
-        isCluster: settingValue(server, 'cluster-enabled', 'no') === 'yes',
+        isCluster: settingValue(server, 'cluster-enabled') === true,
         sentinels: [],
         watched: [],
         selectedBy: [],
@@ -92,7 +92,13 @@ function namespaceWith(
   const pods = new Map<string | null, number>();
   let allPods = 0;
   for (const server of servers.filter(({ kind }) => kind === 'sentinel')) {
-    const master = settingValue(server, 'sentinel monitor', '');
+    const monitor = server.setting('sentinel monitor');
+    const master =
+      monitor.state === 'set'
+        ? (monitor.words[0] ?? null)
+        : monitor.state === 'default'
+          ? ''
+          : null;
     pods.set(master, (pods.get(master) ?? 0) + (server.replicas ?? Number.NaN));
     allPods += server.replicas ?? Number.NaN;
   }
@@ -112,7 +118,7 @@ function namespaceWith(
         running.map(({ workload }) => workload),
       )?.workload ?? null,
     clusterWorkloads: servers.filter(
-      (server) => server.kind === 'data' && settingValue(server, 'cluster-enabled', 'no') !== 'no',
+      (server) => server.kind === 'data' && settingValue(server, 'cluster-enabled') !== false,
     ).length,
     sentinelPods(master) {
       const count = master === null ? allPods : (pods.get(master) ?? 0) + (pods.get(null) ?? 0);

@@ -35,7 +35,7 @@ export function totalLines({
       .filter(({ settingsHidden }) => settingsHidden)
       .map(
         ({ namespace, workload, container }) =>
-          `note: ${inNamespace(workload, namespace)}, container ${container}: a script or the image hides its settings, so the rules about settings were skipped`,
+          `note: ${inNamespace(workload, namespace)}, container ${container}: a script or the image hides its settings, so the rules that need them were skipped`,
       ),
     ...(servers.length === 0
       ? ['note: no server could be read; an operator or an unknown image starts them']

@@ -1,29 +1,28 @@
 /** Where the settings in force differ from those that a restart would give. Pure. */
 
+import type { DirectiveName } from '../model/directives.ts';
+import { defaultWord, directiveValue } from '../model/directives.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { configBytes } from '../model/server-facts.ts';
 import { likelyNumber } from '../source/server/likely.ts';
 import { type Server, serversOf } from '../source/server/server.ts';
 import type { DataState, LiveServer } from './reading.ts';
 
-/** The settings that bear on a failover or on the data, with the default where all versions agree. */
-const defaults: Readonly<Record<string, string | null>> = {
-  maxmemory: '0',
-  'maxmemory-policy': 'noeviction',
-  appendonly: 'no',
-  appendfsync: 'everysec',
-  save: null,
-  'repl-timeout': '60',
-  'repl-backlog-size': null,
-  'min-replicas-to-write': '0',
-  'min-replicas-max-lag': '10',
-  'replica-priority': '100',
-  'cluster-node-timeout': '15000',
-  'cluster-replica-no-failover': 'no',
-  'cluster-require-full-coverage': 'yes',
-};
-
-export const comparedSettings: readonly string[] = Object.keys(defaults);
+/** The settings that bear on a failover or on the data. */
+export const comparedSettings: readonly DirectiveName[] = [
+  'maxmemory',
+  'maxmemory-policy',
+  'appendonly',
+  'appendfsync',
+  'save',
+  'repl-timeout',
+  'repl-backlog-size',
+  'min-replicas-to-write',
+  'min-replicas-max-lag',
+  'replica-priority',
+  'cluster-node-timeout',
+  'cluster-replica-no-failover',
+  'cluster-require-full-coverage',
+];
 
 /** Redis raises a smaller backlog to this size. */
 const minBacklogBytes = 16 * 1024;
@@ -43,20 +42,19 @@ export function driftOf(
     const [inForce, declared] = [settings[name], declaredValue(server, name)];
     if (inForce === undefined || declared === null) return [];
     const floor = name === 'repl-backlog-size' ? minBacklogBytes : 0;
-    const plain = (text: string) => {
-      const bytes = configBytes(text);
-      return bytes === null ? text.toLowerCase() : Math.max(floor, bytes);
-    };
     // Versions differ in whether save points add up, so only saving or not is compared.
-    const isSame =
-      name === 'save' ? (inForce === '') === (declared === '') : plain(inForce) === plain(declared);
+    const [now, restarted] = [inForce, declared].map((text) => {
+      const value = directiveValue(name, text);
+      return typeof value === 'number' ? Math.max(floor, value) : value;
+    });
+    const isSame = now === restarted;
     return isSame ? [] : { name, inForce, declared };
   });
 }
 
 function declaredValue(server: Pick<Server, 'setting'>, name: string): string | null {
   const setting = server.setting(name);
-  if (setting.state === 'default') return defaults[name] ?? null;
+  if (setting.state === 'default') return defaultWord(name);
   return setting.state === 'set' && !setting.words.includes(null) ? setting.words.join(' ') : null;
 }
 

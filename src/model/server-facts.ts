@@ -188,52 +188,45 @@ export const secretSettings: readonly string[] = [
   'sentinel auth-pass',
 ];
 
-/** The settings that snippets propose, with their defaults; null where no snippet has the default. */
-export const recordedSettings: Readonly<Record<string, string | null>> = {
-  appendfsync: 'everysec',
-  appendonly: 'no',
-  bind: null,
-  'cluster-announce-ip': null,
-  'cluster-config-file': 'nodes.conf',
-  'cluster-node-timeout': '15000',
-  'cluster-preferred-endpoint-type': 'ip',
-  'cluster-replica-no-failover': 'no',
-  'cluster-require-full-coverage': 'yes',
-  daemonize: 'no',
-  dir: null,
-  masterauth: null,
-  masteruser: null,
-  maxclients: '10000',
-  maxmemory: '0',
-  'maxmemory-policy': 'noeviction',
-  'min-replicas-max-lag': '10',
-  'min-replicas-to-write': '0',
-  'no-appendfsync-on-rewrite': 'no',
-  port: '6379',
-  'repl-backlog-size': '1mb',
-  'repl-timeout': '60',
-  'replica-announce-ip': null,
-  'replica-ignore-maxmemory': 'yes',
-  'replica-priority': '100',
-  'replica-read-only': 'yes',
-  replicaof: null,
-  requirepass: null,
-  'sentinel announce-hostnames': 'no',
-  'sentinel announce-ip': null,
-  'sentinel auth-pass': null,
-  'sentinel down-after-milliseconds': null,
-  'sentinel monitor': null,
-  'sentinel myid': null,
-  'sentinel resolve-hostnames': 'no',
-  'tls-port': '0',
-};
-
-/** In redis.conf `1k` is 1000 bytes and `1kb` 1024. Null for what is no number or size. */
-export function configBytes(text: string): number | null {
-  const [, digits, unit = '', binary] = /^(\d+)([kmg])?(b)?$/.exec(text.toLowerCase()) ?? [];
-  const power = unit === '' ? 0 : 'kmg'.indexOf(unit) + 1;
-  return digits === undefined ? null : Number(digits) * (binary ? 1024 : 1000) ** power;
-}
+/** The settings that snippets propose. */
+export const recordedSettings: readonly string[] = [
+  'appendfsync',
+  'appendonly',
+  'bind',
+  'cluster-announce-ip',
+  'cluster-config-file',
+  'cluster-node-timeout',
+  'cluster-preferred-endpoint-type',
+  'cluster-replica-no-failover',
+  'cluster-require-full-coverage',
+  'daemonize',
+  'dir',
+  'masterauth',
+  'masteruser',
+  'maxclients',
+  'maxmemory',
+  'maxmemory-policy',
+  'min-replicas-max-lag',
+  'min-replicas-to-write',
+  'no-appendfsync-on-rewrite',
+  'port',
+  'repl-backlog-size',
+  'repl-timeout',
+  'replica-announce-ip',
+  'replica-ignore-maxmemory',
+  'replica-priority',
+  'replica-read-only',
+  'replicaof',
+  'requirepass',
+  'sentinel announce-hostnames',
+  'sentinel announce-ip',
+  'sentinel auth-pass',
+  'sentinel down-after-milliseconds',
+  'sentinel monitor',
+  'sentinel myid',
+  'sentinel resolve-hostnames',
+  'tls-port',
+];
 
 /** Goes with all advice to set min-replicas-to-write. */
 export const writeFenceCost = 'writes then fail with NOREPLICAS while no replica is in sync';

@@ -1,7 +1,9 @@
 /** The defaults that change what a release does with the same settings. */
+
+import type { DirectiveName } from '../model/directives.ts';
 import { isBefore, knows, type Release, type ServerVersion } from './versions.ts';
 
-export type Setting = readonly [name: string, value: string];
+export type Setting = readonly [name: DirectiveName, value: 'yes' | 'no'];
 
 /** What a changed default does, in words that follow "may" or "will". */
 export const effects = {

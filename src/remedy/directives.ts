@@ -1,5 +1,7 @@
 /** Goals for directives. */
-import { recordedSettings, type ServerFacts, secretSettings } from '../model/server-facts.ts';
+
+import { defaultWord } from '../model/directives.ts';
+import { type ServerFacts, secretSettings } from '../model/server-facts.ts';
 import { type SettingGoal, type Variable, variableMark } from './goal.ts';
 import type { Correction } from './remedy.ts';
 
@@ -10,8 +12,8 @@ export function directiveName(line: string): string {
 }
 
 /** The setting's value, or its default if unset; null if unknown. */
-export function ownValue({ settings }: ServerFacts, name: string): string | null {
-  return name in settings ? (settings[name]?.value ?? null) : (recordedSettings[name] ?? null);
+export function ownValue({ kind, settings }: ServerFacts, name: string): string | null {
+  return name in settings ? (settings[name]?.value ?? null) : defaultWord(name, kind);
 }
 
 function isInForce(server: ServerFacts, line: string): boolean {

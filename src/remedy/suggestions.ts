@@ -1,5 +1,7 @@
 /** Remedies whose values are only examples. Each has a question, so that no patch makes it. */
-import { configBytes, type ServerFacts } from '../model/server-facts.ts';
+
+import { configBytes } from '../model/directives.ts';
+import type { ServerFacts } from '../model/server-facts.ts';
 import { redisConf } from '../model/verdict/fix.ts';
 import { directives, ownValue } from './directives.ts';
 import { exampleLines, type Field, fields } from './fields.ts';

@@ -26,7 +26,7 @@ import {
   ephemeralNodesConf,
   lacksMasterauth,
 } from './server/mistakes.ts';
-import { type Server, serversOf } from './server/server.ts';
+import { type Server, serversOf, settingValue } from './server/server.ts';
 import { isSentinelConfig } from './server/texts.ts';
 import type { Setup } from './setup.ts';
 
@@ -198,7 +198,6 @@ function ofDataServer(server: Server): readonly AnchorCandidate[] {
   const folder = ephemeralFolder(server);
   const nodesConf = set('cluster-config-file');
   const nodesPath = nodesConf?.words[0] ?? '';
-  const appendOnly = set('appendonly');
   return [
     ['server-config', whole(settings.fileOrigin)],
     ['server-script', whole(launch?.origin)],
@@ -214,7 +213,10 @@ function ofDataServer(server: Server): readonly AnchorCandidate[] {
       'ephemeral-nodes-conf',
       posix.isAbsolute(nodesPath) && ephemeralNodesConf(server) !== null ? nodesConf?.origin : null,
     ],
-    ['appendonly-off', appendOnly?.words[0] === 'no' ? appendOnly.origin : null],
+    [
+      'appendonly-off',
+      settingValue(server, 'appendonly') === false ? set('appendonly')?.origin : null,
+    ],
     ['requirepass-without-masterauth', lacksMasterauth(server) ? set('requirepass')?.origin : null],
     ...addressRewrites(server).map((step): AnchorCandidate => ['address-rewrite', step.origin]),
     ...server.containers

@@ -5,12 +5,12 @@ import type { ServerFacts } from '../model/server-facts.ts';
 import type { ReportedSettings } from '../model/setting-rules.ts';
 import { exporterPorts } from './parts/exporters.ts';
 import { serversUnderTest } from './places.ts';
-import { evictionPolicy } from './server/cache.ts';
 import { factsOf } from './server/facts.ts';
 import { monitoredHosts, serviceHosts } from './server/monitored-services.ts';
+import { evictionPolicy, persistenceOf } from './server/persistence.ts';
 import { dataFolderOf, type Server } from './server/server.ts';
 import { plainWord } from './server/start-facts.ts';
-import { imageVersionOf, takesSnapshots } from './server/version.ts';
+import { imageVersionOf } from './server/version.ts';
 import type { Setup } from './setup.ts';
 
 /** The exporter in a server's pod. */
@@ -54,7 +54,7 @@ function dependentsOf(
 export function serverFacts(server: Server, objects: readonly KubeObject[]): ServerFacts | null {
   const services = objects.filter((one) => serviceSelects(one, server.labels));
   const facts = factsOf(server, sortedByName(services), exporterOf(server));
-  const isCache = evictionPolicy(server) !== null && takesSnapshots(server) === false;
+  const isCache = evictionPolicy(server) !== null && persistenceOf(server).snapshots === false;
   const hosts = monitoredHosts(server);
   const image = imageVersionOf(server);
   const monitored = objects.filter((one) => serviceHosts(one).some((host) => hosts.includes(host)));

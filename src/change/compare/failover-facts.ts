@@ -4,6 +4,7 @@ import { podUsedUpGrace, usedUpGrace } from '../../checker/availability/graceful
 import { during, type IndexedFault, ofKind, type RunIndex } from '../../checker/run-index.ts';
 import { recoveryOf } from '../../checker/structure/convergence.ts';
 import { hidesState } from '../../checker/structure/judgement.ts';
+import { reportedPersistence } from '../../model/directives.ts';
 import { defaultFault, type FaultTarget, upgradeFault } from '../../model/fault.ts';
 import { firstAttemptOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
@@ -68,7 +69,7 @@ export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts 
         faultId === profiles[0]?.faultId &&
         master &&
         container?.dataClaim &&
-        (settings.appendonly === 'yes' || settings.save),
+        reportedPersistence(settings).acrossCrash,
     ),
     brokenRules:
       profiles.length > 0 ? broken.filter(({ id }) => failoverRuleIds.includes(id)) : null,

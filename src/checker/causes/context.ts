@@ -44,9 +44,9 @@ import { type Loss, type LossEvidence, traceLoss } from '../seen/loss.ts';
 import {
   type DiskFacts,
   diskFactsOf,
-  type Persistence,
-  persistenceOf,
   racedLastSave,
+  type VictimDisk,
+  victimDiskOf,
 } from './data/persistence.ts';
 import { type RestoreFacts, restoreFactsOf } from './data/restore-facts.ts';
 import { diagnosisFor } from './service/diagnosis.ts';
@@ -103,7 +103,7 @@ export interface CauseContext extends FixContext {
   readonly unfenced: boolean;
   /** How the replicas that this fault promoted differed from their masters. */
   readonly promotedDifferences: readonly PromotedDifference[];
-  readonly persistence: Persistence | null;
+  readonly persistence: VictimDisk | null;
   readonly disk?: DiskFacts | null;
   readonly restore?: RestoreFacts | null;
   /** What Redis and Kubernetes said during the fault's span, or during the start. */
@@ -203,7 +203,7 @@ export function causeContext(finding: Finding, sources: Sources): CauseContext {
     throughProxy,
     unfenced: snapshots.some(({ fencedAfterMs }) => fencedAfterMs === null),
     loss: lossBehind(finding, sources),
-    persistence: account ? persistenceOf(run, account) : null,
+    persistence: account ? victimDiskOf(run, account) : null,
     restore: fault && restoreFactsOf(run, fault),
     disk: fault && diskFactsOf(run, fault),
     diagnosis,

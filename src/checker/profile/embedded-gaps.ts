@@ -1,5 +1,6 @@
 import { hasBitnamiModules, hasBundledModules } from '../../expectations/image-modules.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
+import { reportedPersistence } from '../../model/directives.ts';
 import type { ServerProfileEvent } from '../../model/event/profile.ts';
 import { formatBytes } from '../../model/size.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
@@ -57,7 +58,7 @@ export function embeddedGaps(run: Pick<RunIndex, 'events' | 'faults'>): readonly
   const powerLoss = run.faults.find((fault) => traitsOf(fault).losses === 'power');
   const appending = servers.find(
     ({ faultId, pod, settings, container }) =>
-      settings.appendonly === 'yes' &&
+      reportedPersistence(settings).appendOnly &&
       container?.dataClaim &&
       run.faults.some(
         ({ id, name, targets }) =>

@@ -1,5 +1,6 @@
 import { footprint } from '../../expectations/capacity.ts';
 import { advisedClaimGib, diskNeed } from '../../expectations/claim-size.ts';
+import { reportedPersistence } from '../../model/directives.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { ProbeLimit, ServerProfileEvent } from '../../model/event/profile.ts';
 import { formatBytes } from '../../model/size.ts';
@@ -69,7 +70,7 @@ export const saveAgainstGrace: Rule = ({ save }, { settings, container }) =>
 export const restartAgainstBacklog: Rule = (projection, { settings }) => {
   const { load, replicationBytesPerSecond: rate } = projection;
   // Only an RDB file lets a restarted replica continue from the backlog.
-  if (!load || rate === null || settings.appendonly !== 'no') return null;
+  if (!load || rate === null || reportedPersistence(settings).appendOnly !== false) return null;
   const missedBytes = (rate * load.projectedMs) / 1000;
   const backlogBytes = Number(settings['repl-backlog-size']);
   return missedBytes > backlogBytes
@@ -119,8 +120,8 @@ export function filesAgainstClaim(
 ): string | null {
   const claimBytes = container?.dataClaimBytes;
   const persistence = {
-    appendOnly: settings.appendonly === 'yes',
-    snapshots: Boolean(settings.save),
+    appendOnly: reportedPersistence(settings).appendOnly === true,
+    snapshots: reportedPersistence(settings).snapshots === true,
   };
   // A file has the keys and values without their overhead in memory.
   const copyBytes = Math.round(shardBytes / footprint);

@@ -1,3 +1,4 @@
+import { reportedPersistence } from '../../model/directives.ts';
 import type { ServerProfileEvent, TimingEvent } from '../../model/event/profile.ts';
 import type { TypeOf } from '../../model/schema/nodes.ts';
 import type { projection } from '../../model/schema/projection.ts';
@@ -130,7 +131,7 @@ function unmeasured(
 ): readonly string[] {
   const servers = latestProfiles(run);
   const persists = servers.some(
-    ({ settings }) => settings.appendonly !== 'no' || settings.save !== '',
+    ({ settings }) => reportedPersistence(settings).acrossCrash !== false,
   );
   const replicates = servers.some(({ master }) => !master);
   const noSave = run.plan.setup.existing

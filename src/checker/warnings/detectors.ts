@@ -1,3 +1,4 @@
+import { reportedPersistence } from '../../model/directives.ts';
 import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import { appDisruption } from '../availability/terminations.ts';
 import { replacedOnlyCopy } from '../data/allowed-loss.ts';
@@ -8,13 +9,13 @@ import type { Occurrence } from './warning.ts';
 export function persistenceWithAnyLoss(run: RunIndex): readonly Occurrence[] {
   if (run.plan.assert.loss !== 'any') return [];
   return ofKind(run.events, 'server-profile').flatMap(({ pod, settings, container }) => {
-    const hasAof = settings.appendonly === 'yes';
-    if (!container?.dataClaim || !(hasAof || settings.save)) return [];
+    const { appendOnly, acrossCrash } = reportedPersistence(settings);
+    if (!container?.dataClaim || !acrossCrash) return [];
     return {
       message:
         'The servers persist their data to a claim, but with --loss any no check fails if they lose it',
       evidence: [
-        `${pod} writes ${hasAof ? 'an append-only file' : 'snapshots'} to claim ${container.dataClaim}`,
+        `${pod} writes ${appendOnly ? 'an append-only file' : 'snapshots'} to claim ${container.dataClaim}`,
       ],
     };
   });

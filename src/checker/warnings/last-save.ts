@@ -1,3 +1,4 @@
+import { reportedPersistence } from '../../model/directives.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { waitForOldPod } from '../../remedy/storage.ts';
 import { allowsAnyLoss } from '../data/allowed-loss.ts';
@@ -15,7 +16,8 @@ function mastersRacingLastSave(run: RunIndex, findings: readonly Finding[]): rea
     ),
   );
   return ofKind(run.events, 'server-profile').flatMap(({ pod, master, settings, container }) => {
-    const hasOnlySnapshots = settings.save && settings.appendonly === 'no';
+    const { appendOnly, snapshots } = reportedPersistence(settings);
+    const hasOnlySnapshots = snapshots && appendOnly === false;
     if (!master || !hasOnlySnapshots || !container?.dataClaim || !ofDeployments.has(pod)) return [];
     return {
       message:

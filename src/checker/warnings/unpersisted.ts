@@ -1,6 +1,7 @@
 /** Masters that may restart without data, unless a fault has shown what that does to the replicas. */
 
 import { findFault, traitsOf } from '../../fault/catalogue.ts';
+import { reportedPersistence } from '../../model/directives.ts';
 import { defaultFault, masteredShard, masteredShards } from '../../model/fault.ts';
 import { isShipped } from '../../model/plan.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
@@ -17,7 +18,7 @@ function missingTest(run: RunIndex, pod: string): string | null {
   );
   const profile = ofKind(run.events, 'server-profile').find((one) => one.pod === pod);
   // A graceful stop saves a snapshot, and a crash keeps the pod's volumes, so neither shows the other's loss.
-  if (profile?.settings.appendonly === 'no') {
+  if (profile && reportedPersistence(profile.settings).appendOnly === false) {
     if (!unheld.some((one) => traitsOf(one).losses === 'sudden-death'))
       return '--fault process-kill';
     if (profile.container?.dataClaim) return null;

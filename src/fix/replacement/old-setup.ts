@@ -17,8 +17,8 @@ import { indexWhole } from '../../source/select/left-out.ts';
 import { namedObjects } from '../../source/select/named-objects.ts';
 import { declaredPorts, selectedBy } from '../../source/select/pod-selectors.ts';
 import { supportingWorkloads } from '../../source/select/supporting-workloads.ts';
-import { likelyLines } from '../../source/server/likely.ts';
-import { serversOf, settingValue } from '../../source/server/server.ts';
+import { likelyValue } from '../../source/server/likely.ts';
+import { serversOf } from '../../source/server/server.ts';
 import type { Source } from '../../source/source.ts';
 
 export interface OldSetup {
@@ -71,10 +71,10 @@ function withDeclaredPort(side: Side, objects: readonly KubeObject[]): Side {
 
 /** Where the configuration is missing, only the port of the bus shows the mode. */
 function isCluster({ server, facts }: Side): boolean {
-  const mode =
-    settingValue(server, 'cluster-enabled', 'no') ??
-    likelyLines(server, 'cluster-enabled').at(-1)?.words[0];
-  return mode ? mode === 'yes' : declaredPorts(server.workload).includes(facts.port + busOffset);
+  return (
+    likelyValue(server, 'cluster-enabled') ??
+    declaredPorts(server.workload).includes(facts.port + busOffset)
+  );
 }
 
 /**

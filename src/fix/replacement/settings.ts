@@ -1,5 +1,6 @@
 /** The directives and sizes that a replacement carries over. */
-import { configBytes } from '../../model/server-facts.ts';
+
+import { configBytes } from '../../model/directives.ts';
 import type { Side } from '../../patch/migration/servers.ts';
 import type { Redact } from '../../redact/redact.ts';
 import { directiveIn, wordsOf } from '../../source/server/settings.ts';

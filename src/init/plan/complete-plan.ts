@@ -24,8 +24,8 @@ import { withSurgePod } from '../../source/scheduling/rollout.ts';
 import { nodesNeeded } from '../../source/scheduling/unschedulable.ts';
 import { selectionRemarks } from '../../source/select/plan-selection.ts';
 import { bringsOperator } from '../../source/select/select-redis.ts';
-import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
-import { type Server, settingValue } from '../../source/server/server.ts';
+import { hasDataVolume, persistenceOf } from '../../source/server/persistence.ts';
+import type { Server } from '../../source/server/server.ts';
 import { manifestsOf, objectsOf, type Source, type Where } from '../../source/source.ts';
 import { whereOf } from '../../source/target/where.ts';
 import { type NightlyInputs, nightlyInputs } from '../nightly-inputs.ts';
@@ -366,8 +366,9 @@ async function withLoneServer(
 
 /** Named faults and a suite's rows get this allowance only from a written `crash: true`. */
 function withSnapshotAllowance(draft: Draft, lone: Server | null): Draft {
-  if (lone === null || draft.values.loss === 'any' || !mayPersist(lone)) return draft;
-  if (settingValue(lone, 'appendonly', 'no')?.toLowerCase() === 'yes') return draft;
+  if (lone === null || draft.values.loss === 'any') return draft;
+  const { appendOnly, acrossStop } = persistenceOf(lone);
+  if (appendOnly || acrossStop === false) return draft;
   const crash =
     "Lets this lone server lose the writes since its last snapshot in a named fault or a suite's row, as in the default crash. Remove this if it must keep them.";
   return {

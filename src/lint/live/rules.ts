@@ -3,6 +3,7 @@
 import { differences } from '../../checker/profile/replica-differences.ts';
 import { driftOf } from '../../live/drift.ts';
 import type { DataState, LiveClient, LiveRedis, LiveServer } from '../../live/reading.ts';
+import { reportedPersistence } from '../../model/directives.ts';
 import { formatBytes } from '../../model/size.ts';
 import { firstFew } from '../../model/text/quantity.ts';
 import { persistenceFailures } from '../../redis/persistence-failures.ts';
@@ -197,9 +198,9 @@ const rules: readonly Omit<LiveRule, 'of'>[] = [
     check: (redis) =>
       answeredServers(redis).flatMap(({ pod, memoryLimitBytes, state: { second, settings } }) => {
         const bytes = Number(second.get('used_memory'));
-        const saves =
-          settings.save === undefined ? second.get('total_forks') !== '0' : settings.save !== '';
-        const forks = redis.servers.length > 1 || settings.appendonly !== 'no' || saves;
+        const { appendOnly, snapshots } = reportedPersistence(settings);
+        const saves = snapshots ?? second.get('total_forks') !== '0';
+        const forks = redis.servers.length > 1 || appendOnly !== false || saves;
         const share = maxShareOfLimit[forks ? 'forks' : 'otherwise'];
         return memoryLimitBytes !== null && bytes > share * memoryLimitBytes
           ? `${pod.name} uses ${formatBytes(bytes)} of its memory limit of ${formatBytes(memoryLimitBytes)}`

@@ -72,9 +72,7 @@ function followsPassword(server: Subject): boolean {
 
 /** The Services that lead to the server's own port. */
 export function servicesOf(server: Subject): readonly KubeObject[] {
-  const port = Number(
-    settingValue(server, 'port', server.kind === 'data' ? '6379' : '26379') ?? 6379,
-  );
+  const port = Number(settingValue(server, 'port') ?? 6379);
   const declared = asList(server.container.spec.ports).map(asMap);
   const name = declared.find(({ containerPort }) => containerPort === port)?.name;
   return server.selectedBy.filter(({ kind, spec }) => {

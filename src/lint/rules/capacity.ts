@@ -1,15 +1,16 @@
 import { largestShareOfEmptyMib } from '../../expectations/capacity.ts';
 import { below } from '../../kube/resolved/origin.ts';
+import { configBytes } from '../../model/directives.ts';
 import { supplyText } from '../../model/event/settings.ts';
 import { asList, asMap } from '../../model/json-value.ts';
-import { configBytes } from '../../model/server-facts.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
 import * as remedies from '../../remedy/remedies.ts';
-import { maxmemoryBytes, memoryLimitBytes } from '../../source/server/facts.ts';
+import { memoryLimitBytes } from '../../source/server/facts.ts';
+import { persistenceOf } from '../../source/server/persistence.ts';
+import { settingValue } from '../../source/server/server.ts';
 import { isInStart, suppliesOf } from '../../source/server/supplied.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
-import { persists } from './storage.ts';
 
 /** The rest of the limit is for copy-on-write, buffers and fragmentation. */
 const maxShareOfLimit = 0.8;
@@ -28,7 +29,10 @@ export function shardsOf({ isCluster, replicas }: Subject): number {
 
 /** The wanted size, or the largest that a run admits on these servers. */
 function admittedMib(wantedMib: number, server: Subject): number {
-  const shareMib = largestShareOfEmptyMib(maxmemoryBytes(server) ?? 0, limitBytes(server));
+  const shareMib = largestShareOfEmptyMib(
+    settingValue(server, 'maxmemory') ?? 0,
+    limitBytes(server),
+  );
   return Math.max(1, Math.min(wantedMib, shareMib * shardsOf(server)));
 }
 
@@ -65,9 +69,9 @@ export const capacityRules: readonly LintRule[] = [
     confirm: '--data 1Gi --data-churn 5000',
     of: 'data',
     check(server) {
-      const [limit, max] = [limitBytes(server), maxmemoryBytes(server) ?? 0];
+      const [limit, max] = [limitBytes(server), settingValue(server, 'maxmemory') ?? 0];
       if (limit === 0 || max <= limit * maxShareOfLimit) return null;
-      if (!persists(server) && !isReplicated(server)) return null;
+      if (!persistenceOf(server).acrossCrash && !isReplicated(server)) return null;
       return {
         origin: below(server.container.origin, ...limitPath),
         confirm: filledTo(Math.min(max, limit), server),
@@ -87,7 +91,7 @@ export const capacityRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       const limit = limitBytes(server);
-      if (limit === 0 || maxmemoryBytes(server) !== 0) return null;
+      if (limit === 0 || settingValue(server, 'maxmemory') !== 0) return null;
       const confirm = filledTo(limit, server);
       const message = `at its limit of ${formatBytes(limit)} the server is OOM-killed, instead of evicting keys or refusing writes`;
       for (const supply of suppliesOf(server, server.namespace)) {
@@ -153,10 +157,10 @@ export const limitBelowMaxmemoryRule: LintRule = {
   confirm: '--fault upgrade',
   of: 'data',
   check(server, previous) {
-    const [limit, max] = [limitBytes(server), maxmemoryBytes(server) ?? 0];
+    const [limit, max] = [limitBytes(server), settingValue(server, 'maxmemory') ?? 0];
     if (!previous || limit === 0 || max <= limit) return null;
     // If the old maxmemory is hidden, it is taken to equal the new one.
-    const [oldLimit, oldMax] = [limitBytes(previous), maxmemoryBytes(previous) ?? max];
+    const [oldLimit, oldMax] = [limitBytes(previous), settingValue(previous, 'maxmemory') ?? max];
     // A server without maxmemory could outgrow its limit before, too.
     if (oldLimit !== 0 && (oldMax || Infinity) > oldLimit && limit >= oldLimit) return null;
     return {

@@ -6,12 +6,12 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { secondStart } from '../../source/server/second-start.ts';
-import { settingValue } from '../../source/server/server.ts';
+import { isNamed, settingValue } from '../../source/server/server.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
 import { tracedVariable } from '../../source/server/trace.ts';
 import { surelyHas } from '../../source/server/version.ts';
 import { asksForReload } from '../../source/upgrade/reloader.ts';
-import { isDefault, type LintRule } from '../rule.ts';
+import type { LintRule } from '../rule.ts';
 import type { Subject } from '../subject.ts';
 
 const reloadsOrRestarts = /\bconfig\W+set\W+tls-|\brollout\W+restart\b|\bdelete\W+pods?\b/i;
@@ -41,7 +41,7 @@ function mayReload(server: Subject, volume: string): boolean {
   return (
     hasWatcher ||
     !server.start.isComplete ||
-    settingValue(server, 'tls-auto-reload-interval', '0') !== '0' ||
+    settingValue(server, 'tls-auto-reload-interval') !== 0 ||
     workload.metadata.annotations?.['wave.pusher.com/update-on-config-change'] === 'true' ||
     namespace.mentions(reloadsOrRestarts)
   );
@@ -61,7 +61,7 @@ function savesModules(server: Subject): boolean {
   // A source-aware rewrite leaves out what came from the command line.
   const mayNotSave =
     tracedVariable(container, 'ENABLE_SOURCE_AWARE_CONFIG_REWRITE') !== undefined ||
-    !isDefault(server, 'config-rewrite-source-aware') ||
+    isNamed(server, 'config-rewrite-source-aware') ||
     settings.directives.some(
       ({ name, words }) => name === 'rename-command' && words[0]?.toLowerCase() === 'config',
     );
@@ -83,9 +83,9 @@ export const changedFileRules: readonly LintRule[] = [
     of: 'both',
     check(server, _, leftOut = []) {
       const { container, workload } = server;
-      const file = settingValue(server, 'tls-cert-file', '');
+      const file = settingValue(server, 'tls-cert-file');
       const mount = file ? mountAt(container, file) : null;
-      if (!mount || !Number(settingValue(server, 'tls-port', '0'))) return null;
+      if (!mount || !settingValue(server, 'tls-port')) return null;
       const name = plainWord(fieldAt(workload, [...mount.origin.path, 'secret', 'secretName']));
       if (name === null) return null;
       const own = workload.metadata.namespace;

@@ -16,9 +16,9 @@ import { recreate } from '../../remedy/workload.ts';
 import { startsBeforeStop } from '../../source/scheduling/rollout.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
+import { persistenceOf } from '../../source/server/persistence.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
 import { plainValues } from '../../source/server/texts.ts';
-import { takesSnapshots } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, type Namespace, type Subject } from '../subject.ts';
@@ -33,10 +33,10 @@ export function claimMounts({ container }: Server): readonly Mount[] {
 /** The names of the files and folders that a server saves in its data folder. */
 function savedNames(server: Server): readonly (string | null)[] {
   return [
-    settingValue(server, 'dbfilename', 'dump.rdb'),
-    settingValue(server, 'appendfilename', 'appendonly.aof'),
-    settingValue(server, 'appenddirname', 'appendonlydir'),
-    settingValue(server, 'cluster-config-file', 'nodes.conf'),
+    settingValue(server, 'dbfilename'),
+    settingValue(server, 'appendfilename'),
+    settingValue(server, 'appenddirname'),
+    settingValue(server, 'cluster-config-file'),
   ];
 }
 
@@ -58,7 +58,7 @@ function otherUserOfClaims(
 export function misplacedClaim(server: Subject): { mount: Mount; folder: string } | null {
   const { container, containers, settings, inPod } = server;
   const folder = ephemeralFolder(server);
-  const saves = settingValue(server, 'appendonly', 'no') === 'yes' || takesSnapshots(server);
+  const saves = persistenceOf(server).acrossCrash;
   if (folder === null || !saves || isOnlyReplica(server) || !inPod.isComplete) return null;
   const text = [
     inPod.text,
@@ -174,8 +174,8 @@ export const claimRules: readonly LintRule[] = [
     check(server) {
       const { workload } = server;
       const folder = persistentFolder(server);
-      const hasOnlySnapshots =
-        settingValue(server, 'appendonly', 'no') === 'no' && takesSnapshots(server);
+      const { appendOnly, snapshots } = persistenceOf(server);
+      const hasOnlySnapshots = appendOnly === false && snapshots;
       if (workload.kind !== 'Deployment' || folder === null || !hasOnlySnapshots) return null;
       // The scheduler holds back the second pod of such a claim.
       const claim = exclusiveClaim(server);

@@ -107,7 +107,7 @@ export const clusterRules: readonly LintRule[] = [
       if (file === null) return null;
       // Such a set-up replaces its nodes on purpose, or links the file to a volume.
       if (/\bcluster\W+forget\b|\bdel-node\b|\bln\s/i.test(server.inPod.text)) return null;
-      const isMoved = settingValue(server, 'cluster-config-file', '')?.startsWith('/');
+      const isMoved = settingValue(server, 'cluster-config-file')?.startsWith('/');
       const volume = isMoved ? null : mountAt(server.container, file);
       return {
         origin: volume?.origin ?? originOf(server, 'cluster-config-file'),

@@ -1,10 +1,8 @@
 import { crashRuleId } from '../../model/setting-rules.ts';
 import * as remedies from '../../remedy/remedies.ts';
-import { mayKeepData } from '../../source/parts/data-loss.ts';
-import { evictionPolicy } from '../../source/server/cache.ts';
 import { asksPeers } from '../../source/server/mistakes.ts';
+import { evictionPolicy, mayKeepData, persistenceOf } from '../../source/server/persistence.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
-import { takesSnapshots } from '../../source/server/version.ts';
 import { type LintRule, originOf, wordsOf } from '../rule.ts';
 import { isReplicated, type Subject } from '../subject.ts';
 import { sentinelRules } from './sentinel.ts';
@@ -41,14 +39,16 @@ export const crashRule: LintRule = {
   of: 'data',
   check(server) {
     const { start, launch, settings } = server;
-    if (settingValue(server, 'appendonly', 'no') !== 'no' || !hasReplicas(server)) return null;
+    if (settingValue(server, 'appendonly') !== false || !hasReplicas(server)) return null;
     if (!mayKeepData(server) && evictionPolicy(server) !== null) return null;
     // A container's restart skips the init containers, so only its own start can choose another role.
     if (!launch || !start.isComplete || asksPeers({ ...server, beforeStart: start })) return null;
     if (settings.get('replicaof').state === 'set') return null;
     if (coveringRules.some(({ check }) => check(server) !== null)) return null;
     const data =
-      takesSnapshots(server) === false ? 'without its data' : 'with only its last snapshot';
+      persistenceOf(server).snapshots === false
+        ? 'without its data'
+        : 'with only its last snapshot';
     const skipped = asksPeers(server) ? '; the init containers do not run again' : '';
     return {
       origin: originOf(server, 'appendonly'),

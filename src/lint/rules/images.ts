@@ -6,6 +6,7 @@ import { below } from '../../kube/resolved/origin.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { runAsImageUser } from '../../remedy/storage.ts';
 import { isPlainImage } from '../../source/server/images.ts';
+import { persistenceOf } from '../../source/server/persistence.ts';
 import { dataFolderOf, type Server } from '../../source/server/server.ts';
 import { tracedVariable } from '../../source/server/trace.ts';
 import { surelyHas } from '../../source/server/version.ts';
@@ -13,7 +14,6 @@ import { valueGoal } from '../exact-goals.ts';
 import type { LintRule } from '../rule.ts';
 import { isReplicated } from '../subject.ts';
 import { claimMounts } from './claims.ts';
-import { persists } from './storage.ts';
 
 /** Whether the entry point of Redis 8 starts as root, and then becomes the user redis. */
 function dropsRoot(server: Server): boolean {
@@ -47,7 +47,11 @@ export const imageRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       const { container, beforeStart } = server;
-      if (!dropsRoot(server) || (persists(server) === false && !isReplicated(server))) return null;
+      if (
+        !dropsRoot(server) ||
+        (persistenceOf(server).acrossCrash === false && !isReplicated(server))
+      )
+        return null;
       const folder = dataFolderOf(server);
       // Only the root of a file system has lost+found.
       const isWholeDisk = claimMounts(server).some(

@@ -4,6 +4,7 @@ import { below } from '../../kube/resolved/origin.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { persistentFolder } from '../../source/server/mistakes.ts';
+import { persistenceOf } from '../../source/server/persistence.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
 import { childOfShell } from '../../source/server/start-facts.ts';
 import { type Step, traceHandler } from '../../source/server/trace.ts';
@@ -11,7 +12,6 @@ import type { LintRule } from '../rule.ts';
 import { whenPauseIsLong } from '../severity.ts';
 import { hasSeveralPods, isOnlyReplica, isReplicated } from '../subject.ts';
 import { dataFlag } from './capacity.ts';
-import { persists } from './storage.ts';
 
 /** A liveness probe that waits this long is taken for a deliberate allowance for loading. */
 const enoughToLoadSeconds = 300;
@@ -63,7 +63,9 @@ export const lifecycleRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       const { container } = server;
-      const loads = isReplicated(server) || (persists(server) && persistentFolder(server) !== null);
+      const loads =
+        isReplicated(server) ||
+        (persistenceOf(server).acrossCrash && persistentFolder(server) !== null);
       if (!loads || container.spec.startupProbe) return null;
       const probe = traceHandler(container, 'livenessProbe');
       if (!probe?.isComplete || /loading|\|\|\s*(true|:|exit 0)/i.test(probe.text)) return null;
@@ -96,7 +98,7 @@ export const lifecycleRules: readonly LintRule[] = [
       if (isOnlyReplica(server)) return null;
       if (asMap(updateStrategy).type === 'OnDelete' || container.pod.readinessGates) return null;
       // With `no`, a replica without its link answers PING with an error.
-      if (settingValue(server, 'replica-serve-stale-data', 'yes') !== 'yes') return null;
+      if (settingValue(server, 'replica-serve-stale-data') !== true) return null;
       if (!onlyPings(server, 'readinessProbe') || !onlyPings(server, 'startupProbe')) return null;
       const waitsElsewhere = containers.some((one) =>
         [['readinessProbe'], ['lifecycle', 'postStart']].some((path) =>

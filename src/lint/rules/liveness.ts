@@ -92,7 +92,7 @@ export function whyNeedsMaster(server: Subject, field: string): string | null {
   if (needsReply(probe.steps, 'master_link_status:up')) return 'requires master_link_status:up';
   // Before 7.0 such a replica still answers PING.
   const refusesPing =
-    settingValue(server, 'replica-serve-stale-data', 'yes') === 'no' &&
+    settingValue(server, 'replica-serve-stale-data') === false &&
     surelyHas(server, 'stale-replica-refuses-ping');
   const last = probe.steps.at(-1);
   const failsOnError =

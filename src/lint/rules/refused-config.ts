@@ -204,8 +204,7 @@ export const refusedConfigRules: readonly LintRule[] = [
     check(server) {
       // Older Sentinels resolve the name once, and refuse the setting.
       if (!surelyHas(server, 'resolve-hostnames')) return null;
-      if (settingValue(server, 'sentinel resolve-hostnames', 'no')?.toLowerCase() !== 'no')
-        return null;
+      if (settingValue(server, 'sentinel resolve-hostnames') !== false) return null;
       const monitor = server.settings.directives.find(
         (one) =>
           one.name === 'sentinel monitor' && isHostName(one.words[1]) && isAsRead(server, one),

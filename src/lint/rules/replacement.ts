@@ -7,7 +7,7 @@ import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { chartContent, subchartFiles } from '../../source/helm/chart-content.ts';
 import { podLabelsOf } from '../../source/select/object-facts.ts';
 import { memoryLimitBytes } from '../../source/server/facts.ts';
-import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
+import { mayOutlivePod } from '../../source/server/persistence.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { dataClaims, folderInClaim, isRenamed, sharedClaim } from '../predecessors.ts';
 import type { LintedRelease, ReleaseProblem, ReleaseRule } from '../rule.ts';
@@ -47,13 +47,11 @@ const durabilities = [
 
 /** An index into `durabilities`. `hidden` stands for a setting that lint cannot read. */
 function durabilityOf(server: Subject, hidden: 'weakest' | 'strongest'): number {
-  if (!hasDataVolume(server) || !mayPersist(server)) return 0;
-  const has = (name: string, wanted: string): boolean => {
-    const value = settingValue(server, name, '');
-    return value === null ? hidden === 'strongest' : value.toLowerCase() === wanted;
-  };
-  if (!has('appendonly', 'yes')) return 1;
-  return has('appendfsync', 'always') ? 3 : 2;
+  if (!mayOutlivePod(server)) return 0;
+  const isStrong = hidden === 'strongest';
+  if (!(settingValue(server, 'appendonly') ?? isStrong)) return 1;
+  const sync = settingValue(server, 'appendfsync');
+  return (sync === null ? isStrong : sync === 'always') ? 3 : 2;
 }
 
 export const lowerDurability = replacementCheck((server, old) => {

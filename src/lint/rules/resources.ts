@@ -7,9 +7,8 @@ import { fieldAt, valueAt } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
 import { raisedLimit } from '../../remedy/pod.ts';
 import type { Correction } from '../../remedy/remedy.ts';
-import { maxmemoryBytes } from '../../source/server/facts.ts';
+import { persistenceOf } from '../../source/server/persistence.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
-import { takesSnapshots } from '../../source/server/version.ts';
 import { valueGoal } from '../exact-goals.ts';
 import type { LintRule } from '../rule.ts';
 import type { Subject } from '../subject.ts';
@@ -59,15 +58,14 @@ export const resourceRules: readonly LintRule[] = [
     confirm: '--data 32Mi --project-to 1Gi',
     of: 'data',
     check(server) {
-      const maxBytes = maxmemoryBytes(server);
-      const aof = settingValue(server, 'appendonly', 'no');
-      const snapshots = takesSnapshots(server);
-      if (!maxBytes || aof === null || snapshots === null) return null;
+      const maxBytes = settingValue(server, 'maxmemory');
+      const { appendOnly, snapshots } = persistenceOf(server);
+      if (!maxBytes || appendOnly === null || snapshots === null) return null;
       const claim = dataClaimOf(server);
       if (claim === null) return null;
       const origin = below(claim, 'spec', 'resources', 'requests', 'storage');
       const claimBytes = Number((quantityOf(valueIn(origin)) ?? 0n) / oneUnit);
-      const persistence = { appendOnly: aof === 'yes', snapshots };
+      const persistence = { appendOnly, snapshots };
       const { peakBytes } = diskNeed(maxBytes, persistence);
       if (claimBytes === 0 || peakBytes <= claimBytes) return null;
       const maxMib = Math.ceil(maxBytes / 2 ** 20);

@@ -131,7 +131,7 @@ export const routingRules: readonly LintRule[] = [
     check(server) {
       const { workload, namespace, inPod } = server;
       const isAlone =
-        isDefault(server, 'replicaof') && settingValue(server, 'cluster-enabled', 'no') === 'no';
+        isDefault(server, 'replicaof') && settingValue(server, 'cluster-enabled') === false;
       if (!hasSeveralPods(server) || !isAlone || !inPod.isComplete) return null;
       if (workload.metadata.ownerReferences?.length || namespace.mentions(connectsServers))
         return null;

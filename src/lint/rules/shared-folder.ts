@@ -10,10 +10,11 @@ import { asList, asMap, canonicalJson, valueAt } from '../../model/json-value.ts
 import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { declaredPodNames } from '../../source/parts/declared-pods.ts';
 import { nodesConfOf } from '../../source/server/mistakes.ts';
+import { persistenceOf } from '../../source/server/persistence.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
 import { plainWord } from '../../source/server/start-facts.ts';
-import { takesSnapshots } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
+import { isDefault } from '../rule.ts';
 import type { Namespace, Subject } from '../subject.ts';
 
 /** A file that one pod of a server may write. */
@@ -28,14 +29,13 @@ interface Use {
 /** The files that the server surely writes under a name that is the same in each pod. */
 function writtenFiles(server: Subject): readonly string[] {
   const folder = dataFolderOf(server);
-  const hasAof = settingValue(server, 'appendonly', 'no') === 'yes';
+  const { appendOnly, snapshots } = persistenceOf(server);
+  // Before Redis 7 the append-only file has no folder, so only one that a line names is shown.
+  const aofFolder = isDefault(server, 'appenddirname') ? '' : settingValue(server, 'appenddirname');
   const names = [
-    takesSnapshots(server) ? settingValue(server, 'dbfilename', 'dump.rdb') : null,
-    hasAof && settingValue(server, 'appenddirname', '') !== null
-      ? posix.join(
-          settingValue(server, 'appenddirname', '') ?? '',
-          settingValue(server, 'appendfilename', 'appendonly.aof') ?? '$',
-        )
+    snapshots ? settingValue(server, 'dbfilename') : null,
+    appendOnly && aofFolder !== null
+      ? posix.join(aofFolder, settingValue(server, 'appendfilename') ?? '$')
       : null,
   ];
   return [

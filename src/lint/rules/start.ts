@@ -221,12 +221,9 @@ export const startRules: readonly LintRule[] = [
     confirm: '--fault noop',
     of: 'both',
     check(server) {
-      const { container, containers, kind, sharesContainer } = server;
-      const own = [
-        settingValue(server, 'port', kind === 'data' ? '6379' : '26379'),
-        settingValue(server, 'tls-port', '0'),
-      ]
-        .map((value) => Number(value ?? Number.NaN))
+      const { container, containers, sharesContainer } = server;
+      const own = [settingValue(server, 'port'), settingValue(server, 'tls-port')]
+        .map((value) => value ?? Number.NaN)
         .filter((port) => port !== 0);
       // A container that declares no port may listen on any.
       const beside = containers
@@ -268,7 +265,7 @@ export const startRules: readonly LintRule[] = [
     confirm: '--fault noop',
     of: 'both',
     check(server) {
-      if (server.launch?.isChild !== false || settingValue(server, 'daemonize', 'no') !== 'yes')
+      if (server.launch?.isChild !== false || settingValue(server, 'daemonize') !== true)
         return null;
       return {
         origin: originOf(server, 'daemonize'),

@@ -3,35 +3,24 @@ import { mountAt } from '../../kube/resolved/mounts.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { asMap } from '../../model/json-value.ts';
 import * as remedies from '../../remedy/remedies.ts';
-import { mayKeepData } from '../../source/parts/data-loss.ts';
-import { evictionPolicy, isCacheWithNodesConf } from '../../source/server/cache.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
-import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
-import { dataFolderOf, type Server, settingValue } from '../../source/server/server.ts';
-import { takesSnapshots } from '../../source/server/version.ts';
+import {
+  evictionPolicy,
+  hasDataVolume,
+  isCacheWithNodesConf,
+  mayKeepData,
+  mayOutlivePod,
+  persistenceOf,
+} from '../../source/server/persistence.ts';
+import { dataFolderOf, settingValue } from '../../source/server/server.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, isReplicated, type Subject } from '../subject.ts';
 import { misplacedClaim } from './claims.ts';
 
-/** Whether the server writes its data to disk; null when that is not known. */
-export function persists(server: Server): boolean | null {
-  const aof = settingValue(server, 'appendonly', 'no');
-  const snapshots = takesSnapshots(server);
-  if (aof === 'yes' || snapshots) return true;
-  return aof === 'no' ? snapshots : null;
-}
-
-function asksForPersistence(server: Server): boolean {
-  return (
-    settingValue(server, 'appendonly', 'no') === 'yes' ||
-    /^\d/.test(settingValue(server, 'save', '') ?? '')
-  );
-}
-
 /** Half a repair of such a server, which adds a claim or persistence, makes nothing worse. */
 function keptNothing(old: Subject | undefined): boolean {
-  return !!old && whenOnlyCopy.isError(old) && !(hasDataVolume(old) && mayPersist(old));
+  return !!old && whenOnlyCopy.isError(old) && !mayOutlivePod(old);
 }
 
 /** A claim at another path has its own rule, and a link may lead to a claim. */
@@ -45,7 +34,7 @@ function mayMeanOtherFolder(server: Subject): boolean {
 /** Whether the data goes with the pod, and no other rule says so. */
 function lacksClaim(server: Subject): boolean {
   // The rule data-not-persistent reports this case.
-  if (ephemeralFolder(server) !== null && asksForPersistence(server)) return false;
+  if (ephemeralFolder(server) !== null && persistenceOf(server).isAskedFor) return false;
   return !hasDataVolume(server) && !mayMeanOtherFolder(server);
 }
 
@@ -75,10 +64,9 @@ export const storageRules: readonly LintRule[] = [
     of: 'data',
     check(server, previous) {
       const folder = persistentFolder(server);
-      if (folder === null || persists(server) !== false || isOnlyReplica(server)) return null;
+      if (folder === null || persistenceOf(server).acrossStop !== false || isOnlyReplica(server))
+        return null;
       if (isCacheWithNodesConf(server)) return null;
-      // A hook or a sidecar may ask for snapshots.
-      if (/-cli\b.*\b(bg)?save\b/i.test(server.inPod.text)) return null;
       return {
         origin: originOf(server, isDefault(server, 'appendonly') ? 'save' : 'appendonly'),
         message: `writes are not saved to ${folder}: a master that restarts has lost them, and its replicas copy that`,
@@ -98,7 +86,8 @@ export const storageRules: readonly LintRule[] = [
     of: 'data',
     check(server, previous) {
       const folder = ephemeralFolder(server);
-      if (folder === null || !asksForPersistence(server) || mayMeanOtherFolder(server)) return null;
+      if (folder === null || !persistenceOf(server).isAskedFor || mayMeanOtherFolder(server))
+        return null;
       return {
         origin: mountAt(server.container, folder)?.origin ?? originOf(server, 'dir'),
         message: `the server saves its data to ${folder}, which is deleted with the pod`,
@@ -161,8 +150,8 @@ export const storageRules: readonly LintRule[] = [
     confirm: '--nodes 2 --fault node-stop',
     of: 'data',
     check(server) {
-      if (settingValue(server, 'appendonly', 'no') !== 'yes') return null;
-      if (settingValue(server, 'appendfsync', 'everysec') !== 'no') return null;
+      if (settingValue(server, 'appendonly') !== true) return null;
+      if (settingValue(server, 'appendfsync') !== 'no') return null;
       return {
         origin: originOf(server, 'appendfsync'),
         message:

@@ -8,7 +8,7 @@ import { isHardened, needsNewClaims } from '../../source/parts/hardened.ts';
 import { allObjects, indexWhole } from '../../source/select/left-out.ts';
 import { isBatch } from '../../source/select/object-facts.ts';
 import { podTexts } from '../../source/select/pod-texts.ts';
-import { hasDataVolume } from '../../source/server/persistence.ts';
+import { hasDataVolume, persistenceOf } from '../../source/server/persistence.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
 import {
   claimNamespaces,
@@ -22,10 +22,13 @@ import type { LintedRelease, Predecessors, ReleaseProblem } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, type Subject } from '../subject.ts';
 import { claimDeletion } from './missing-claims.ts';
-import { persists } from './storage.ts';
 
 function holdsData(server: Subject): boolean {
-  return !isOnlyReplica(server) && persists(server) !== false && dataClaims(server).length > 0;
+  return (
+    !isOnlyReplica(server) &&
+    persistenceOf(server).acrossCrash !== false &&
+    dataClaims(server).length > 0
+  );
 }
 
 export function claimsLeftBehind(
@@ -59,7 +62,7 @@ export function claimsLeftBehind(
       successors.find((one) => !oldNames.includes(objectName(one)));
     const object = replacement ?? successors[0] ?? release.objects.find(isCustomResource);
     if (object === undefined) return [];
-    const policy = settingValue(server, 'maxmemory-policy', 'noeviction');
+    const policy = settingValue(server, 'maxmemory-policy');
     const isCache = policy?.startsWith('allkeys-') === true;
     const mayBeCopy = replacement === undefined && left.length < holders.length;
     const namespace = claimNamespaces(previous)(server.workload);
@@ -85,7 +88,7 @@ export function removedLastCopy(release: LintedRelease, previous: LintedRelease)
   );
   const areNear = namespaceMatcher(release, previous);
   const outlives = (old: Subject): boolean =>
-    (hasDataVolume(old) && persists(old) !== false) ||
+    (hasDataVolume(old) && persistenceOf(old).acrossCrash !== false) ||
     allObjects(release).some(
       (one) => objectName(one) === objectName(old.workload) && areNear(one, old.workload),
     );
@@ -109,14 +112,13 @@ const movesFiles = /\b(mv|cp|ln|rsync)\b/;
 
 /** A new name for the file that both servers load at their start. */
 function renamedFile(server: Subject, old: Subject): string | undefined {
-  const both = (name: string, absent: string) =>
-    [old, server].map((one) => settingValue(one, name, absent));
-  const defaults = {
-    'yes,yes': { appenddirname: 'appendonlydir', appendfilename: 'appendonly.aof' },
-    'no,no': { dbfilename: 'dump.rdb' },
-  }[both('appendonly', 'no').join()];
-  return Object.entries(defaults ?? {}).flatMap(([name, absent]) => {
-    const [from, to] = both(name, absent);
+  const appendOnly = settingValue(server, 'appendonly');
+  if (appendOnly === null || appendOnly !== settingValue(old, 'appendonly')) return undefined;
+  const names = appendOnly
+    ? (['appenddirname', 'appendfilename'] as const)
+    : (['dbfilename'] as const);
+  return names.flatMap((name) => {
+    const [from, to] = [old, server].map((one) => settingValue(one, name));
     return from && to && from !== to ? `${name} ${to} in place of ${from}` : [];
   })[0];
 }

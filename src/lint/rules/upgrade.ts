@@ -8,14 +8,9 @@ import { cliFor, inNamedContainer, loginNote, quoted } from '../../remedy/forms.
 import { declaredPodNames } from '../../source/parts/declared-pods.ts';
 import { removedDataSafeguards } from '../../source/safeguards.ts';
 import { persistentFolder } from '../../source/server/mistakes.ts';
-import { savesOnRequest } from '../../source/server/persistence.ts';
+import { persistenceOf } from '../../source/server/persistence.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
-import {
-  imageVersionOf,
-  isUnknownRelease,
-  refusesDataOf,
-  takesSnapshots,
-} from '../../source/server/version.ts';
+import { imageVersionOf, isUnknownRelease, refusesDataOf } from '../../source/server/version.ts';
 import { serverFacts } from '../../source/server-facts.ts';
 import { dataClaims, folderInClaim, isRenamed, sharedClaim } from '../predecessors.ts';
 import { type LintRule, originOf } from '../rule.ts';
@@ -23,12 +18,11 @@ import { whenOnlyCopy } from '../severity.ts';
 import { isOnlyReplica, isReplicated, type Subject } from '../subject.ts';
 import { limitBelowMaxmemoryRule } from './capacity.ts';
 import { oldProbeRule } from './readiness.ts';
-import { persists } from './storage.ts';
 
 /** Whether the new server starts in the folder that the old one saved its data to. */
 function inheritsFiles(server: Subject, previous: Subject): boolean {
   const [from, to] = [persistentFolder(previous), persistentFolder(server)];
-  if (from === null || to === null || persists(previous) !== true) return false;
+  if (from === null || to === null || persistenceOf(previous).acrossCrash !== true) return false;
   const claim = sharedClaim(server, previous);
   // Without a claim, the volume is a hostPath or the like.
   if (claim === undefined)
@@ -40,17 +34,23 @@ function inheritsFiles(server: Subject, previous: Subject): boolean {
 /** Without the preamble, an append-only file has only commands, and is loaded instead of the RDB. */
 function loadsOnlyCommands(server: Subject): boolean {
   return (
-    settingValue(server, 'appendonly', 'no') === 'yes' &&
-    settingValue(server, 'aof-use-rdb-preamble', 'yes') === 'no'
+    settingValue(server, 'appendonly') === true &&
+    settingValue(server, 'aof-use-rdb-preamble') === false
   );
 }
 
 /** Whether a script hides where a server with a claim saves, as in most charts. */
 function mayInheritFiles(server: Subject, previous: Subject): boolean {
-  const isHidden = [dataFolderOf(previous), dataFolderOf(server), persists(previous)].includes(
-    null,
+  const isHidden = [
+    dataFolderOf(previous),
+    dataFolderOf(server),
+    persistenceOf(previous).acrossCrash,
+  ].includes(null);
+  return (
+    isHidden &&
+    sharedClaim(server, previous) !== undefined &&
+    persistenceOf(previous).acrossCrash !== false
   );
-  return isHidden && sharedClaim(server, previous) !== undefined && persists(previous) !== false;
 }
 
 /** Whether the images' tags leave open that the new server refuses the old one's format. */
@@ -65,11 +65,11 @@ function mayRefuseFormat(server: Subject, previous: Subject): boolean {
 /** What decides whether the new server loads the old one's files, and lint cannot read. */
 function hiddenSettings(server: Subject, previous: Subject, claim: string): readonly string[] {
   const both = [previous, server];
-  const [from, to] = both.map((one) => settingValue(one, 'appendonly', 'no'));
+  const [from, to] = both.map((one) => settingValue(one, 'appendonly'));
   const isHidden = {
     dir: both.some((one) => dataFolderOf(one) === null || folderInClaim(one, claim) === null),
     appendonly: from === null || to === null,
-    save: from !== to && takesSnapshots(previous) === null,
+    save: from !== to && persistenceOf(previous).snapshots === null,
     version: mayRefuseFormat(server, previous),
   };
   return Object.entries(isHidden).flatMap(([name, hidden]) => (hidden ? name : []));
@@ -187,7 +187,7 @@ export const upgradeRules: readonly LintRule[] = [
       const [to, from] = [imageVersionOf(server), previous && imageVersionOf(previous)];
       const refuses = to && from && refusesDataOf(to, from);
       if (!previous || !to || !from || refuses === false) return null;
-      if (settingValue(server, 'rdb-version-check', 'strict') === 'relaxed') return null;
+      if (settingValue(server, 'rdb-version-check') === 'relaxed') return null;
       const readsRdb = !(loadsOnlyCommands(previous) && loadsOnlyCommands(server));
       const loadsFiles = readsRdb && inheritsFiles(server, previous);
       const syncs = syncsFrom(server, previous);
@@ -238,8 +238,8 @@ export const upgradeRules: readonly LintRule[] = [
     of: 'data',
     check(server, previous) {
       if (!previous || isOnlyReplica(server) || !inheritsFiles(server, previous)) return null;
-      const [from, to] = [previous, server].map((one) => settingValue(one, 'appendonly', 'no'));
-      if (from !== 'no' || to !== 'yes') return null;
+      const [from, to] = [previous, server].map((one) => settingValue(one, 'appendonly'));
+      if (from !== false || to !== true) return null;
       return {
         origin: originOf(server, 'appendonly'),
         message: `with appendonly newly on, the server ignores the snapshot in ${persistentFolder(server)} and starts empty`,
@@ -259,8 +259,9 @@ export const upgradeRules: readonly LintRule[] = [
     of: 'data',
     check(server, previous) {
       if (!previous || isOnlyReplica(server) || !inheritsFiles(server, previous)) return null;
-      if (settingValue(server, 'appendonly', 'no') !== 'no') return null;
-      if (takesSnapshots(previous) !== false || savesOnRequest(previous)) return null;
+      if (settingValue(server, 'appendonly') !== false) return null;
+      const { snapshots, savesOnRequest } = persistenceOf(previous);
+      if (snapshots !== false || savesOnRequest) return null;
       const origin = originOf(server, 'appendonly');
       const message = `with appendonly now off, the server ignores the append-only file in ${persistentFolder(server)}, and the one before has no save points, so it starts without the data`;
       const [to, from] = [imageVersionOf(server), imageVersionOf(previous)];
@@ -284,7 +285,7 @@ export const upgradeRules: readonly LintRule[] = [
     confirm: '--fault upgrade',
     of: 'data',
     check(server, previous) {
-      if (!previous || persists(previous) === false) return null;
+      if (!previous || persistenceOf(previous).acrossCrash === false) return null;
       const claim = sharedClaim(server, previous);
       const hidden = claim === undefined ? [] : hiddenSettings(server, previous, claim);
       const [to, from] = [imageVersionOf(server), imageVersionOf(previous)];

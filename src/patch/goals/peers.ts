@@ -4,7 +4,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { blocksAmong } from '../../source/declared-facts.ts';
 import { podLabelsOf } from '../../source/select/object-facts.ts';
-import { likelyLines } from '../../source/server/likely.ts';
+import { likelyValue } from '../../source/server/likely.ts';
 import type { Server } from '../../source/server/server.ts';
 import { type Reading, stateOf } from './reading.ts';
 
@@ -19,9 +19,7 @@ export function readPeers(
   peers: readonly Server[],
   objects: readonly KubeObject[],
 ): Reading {
-  const hasBus = peers.some(
-    (one) => likelyLines(one, 'cluster-enabled').at(-1)?.words[0] === 'yes',
-  );
+  const hasBus = peers.some((one) => likelyValue(one, 'cluster-enabled'));
   const blocks = blocksAmong(peers, objects)
     .filter(({ purpose }) => purpose !== 'lookup' && (purpose !== 'bus' || hasBus))
     .filter(({ direction, from, to }) => (direction === 'Ingress' ? to : from) === workload);

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { objectName } from '../../kube/manifest-source.ts';
 import { valueAt } from '../../model/json-value.ts';
 import type { Correction, Hazard } from '../../remedy/remedy.ts';
-import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
+import { hasDataVolume, mayOutlivePod } from '../../source/server/persistence.ts';
 import type { MadeChange } from '../ports.ts';
 import type { ServerChange } from './servers.ts';
 
@@ -115,8 +115,8 @@ export function emptiedServers(
       before: { server, facts },
     } = change;
     if (facts.kind !== 'data' || !(getsNewPods(change) || reconfigured.includes(name))) return [];
+    if (mayOutlivePod(server)) return [];
     const hasVolume = hasDataVolume(server);
-    if (hasVolume && mayPersist(server)) return [];
     const risk = {
       kind: hasVolume ? 'pod-replaced' : 'files-left-behind',
       workloads: [name],

@@ -4,10 +4,11 @@ import { ignoreEntries } from '../../kube/ignore-annotation.ts';
 import { operatorOwner } from '../../kube/owned-workloads.ts';
 import { placeOf } from '../../kube/place.ts';
 import { revealedText } from '../../kube/resolved/value.ts';
+import { configBytes } from '../../model/directives.ts';
 import { type ServerSettings, secretValues, supplyText } from '../../model/event/settings.ts';
-import { configBytes } from '../../model/server-facts.ts';
 import { noEffectRuleId } from '../../model/setting-rules.ts';
 import type { Server } from '../../source/server/server.ts';
+import { isNamed } from '../../source/server/server.ts';
 import { canonical } from '../../source/server/settings.ts';
 import {
   hasCommonDirective,
@@ -121,7 +122,7 @@ function accountOf(
 function isOverridden({ name, words }: SuppliedSetting, server: Server): boolean {
   const setting = server.setting(name);
   if (setting.state === 'set') return setting.words.join() !== words.join();
-  return setting.state === 'hidden' && setting.origin !== null;
+  return isNamed(server, name);
 }
 
 /** A failover changes replicaof, and Redis lowers maxclients to fit the limit of open files. */

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { directiveValue, persistenceWith } from '../../model/directives.ts';
 import { describeError, WriteError } from '../../model/errors.ts';
 import type { SnapshotEvent } from '../../model/event/fault.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
@@ -165,9 +166,7 @@ function fenced(
  * still tells about the append-only file.
  */
 export function persists(aof: string | null, save: string | null, info: string): boolean | null {
-  const hasFile = hasAof(aof, info);
-  if (hasFile) return true;
-  return save === null || hasFile === null ? null : save.trim() !== '';
+  return persistenceWith(hasAof(aof, info), directiveValue('save', save?.trim())).acrossCrash;
 }
 
 /**

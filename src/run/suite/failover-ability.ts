@@ -18,14 +18,14 @@ export function canFailOver(
   if (topology?.startsWith('sentinel') ?? sentinelPorts.size > 0) return true;
   const clusterEnabled = serversUnderTest(setup)
     .filter(({ kind }) => kind === 'data')
-    .map((server) => settingValue(server, 'cluster-enabled', 'no'));
-  const allSay = (value: string) =>
+    .map((server) => settingValue(server, 'cluster-enabled'));
+  const allSay = (value: boolean) =>
     clusterEnabled.length > 0 && clusterEnabled.every((one) => one === value);
-  if (topology === 'standalone' || (topology === null && allSay('no'))) {
+  if (topology === 'standalone' || (topology === null && allSay(false))) {
     // A step may add servers, or install an operator that does.
     return !steps && clusterEnabled.length <= 1 && hasOnePod(setup) ? false : null;
   }
-  if (topology === null && !allSay('yes')) return null;
+  if (topology === null && !allSay(true)) return null;
   if (clusterReplicas === 0) return false;
   return wantedPods(setup, 'redis') >= minPodsWithReplicas ? true : null;
 }

@@ -7,9 +7,14 @@ import { objectName } from '../../kube/manifest-source.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { evictionPolicy, isCacheWithNodesConf } from '../server/cache.ts';
-import { hasDataVolume, mayPersist } from '../server/persistence.ts';
-import { dataFolderOf, type Server, settingValue } from '../server/server.ts';
+import {
+  evictionPolicy,
+  hasDataVolume,
+  mayKeepData,
+  mayOutlivePod,
+  persistenceOf,
+} from '../server/persistence.ts';
+import { dataFolderOf, type Server } from '../server/server.ts';
 import { declaredPorts, imageWords, redisPort, runsOtherProgram } from '../server/signs.ts';
 import { dataServerOf } from './declared-servers.ts';
 
@@ -37,11 +42,11 @@ export function lossWarning(
 ): string | null {
   const server = singleServer(objects, redis);
   if (server === null || !mayKeepData(server)) return null;
+  if (mayOutlivePod(server)) return null;
   const hasVolume = hasDataVolume(server);
-  if (hasVolume && mayPersist(server)) return null;
   const lack = hasVolume ? 'saves nothing to its volume' : 'no data volume that outlives its pod';
   const remedies = [
-    ...(mayPersist(server) ? [] : ['set appendonly yes']),
+    ...(persistenceOf(server).acrossStop !== false ? [] : ['set appendonly yes']),
     ...(hasVolume ? [] : [`mount a claim at ${dataFolderOf(server) ?? 'its data directory'}`]),
   ];
   return `the run will fail for lost data, because ${objectName(server.workload)} has no replica and ${lack}. If its data matters, ${remedies.join(' and ')}. If it is a cache, set assert.loss to any in the plan`;
@@ -64,11 +69,4 @@ export function singleServer(
     );
   const server = mayHaveReplica ? null : dataServerOf(objects, only);
   return server?.replicas === 1 ? server : null;
-}
-
-/** Whether anything suggests that its owner wants to keep the data. */
-export function mayKeepData(server: Server): boolean {
-  const policy = settingValue(server, 'maxmemory-policy', '');
-  const hasVolumeForData = hasDataVolume(server) && !isCacheWithNodesConf(server);
-  return mayPersist(server) || hasVolumeForData || policy?.toLowerCase() === 'noeviction';
 }

@@ -41,7 +41,10 @@ export function separateSetups(
   const running = redis.filter((workload) => replicasOf(workload) > 0);
   const says = (name: string) => (workload: KubeObject) => {
     const server = dataServerOf(objects, workload);
-    return server !== null && likelyLines(server, name).some(({ words }) => words[0] !== 'no');
+    return (
+      server !== null &&
+      likelyLines(server, name).some(({ words }) => words[0]?.toLowerCase() !== 'no')
+    );
   };
   const isCluster = (group: Group) => group.some(says('cluster-enabled'));
   const linked = linkedGroups(objects, running);
@@ -179,6 +182,6 @@ function stayApart(objects: readonly KubeObject[], found: readonly DeclaredSetup
 /** How a server surely starts; null when a script or an image may decide otherwise. */
 function modeOf(server: Server | undefined): 'cluster' | 'master' | null {
   if (!server?.launch || server.setting('replicaof').state !== 'default') return null;
-  const enabled = settingValue(server, 'cluster-enabled', 'no')?.toLowerCase();
-  return enabled === 'yes' ? 'cluster' : enabled === 'no' ? 'master' : null;
+  const enabled = settingValue(server, 'cluster-enabled');
+  return enabled === null ? null : enabled ? 'cluster' : 'master';
 }

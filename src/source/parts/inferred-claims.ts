@@ -2,7 +2,7 @@ import { mountAt } from '../../kube/resolved/mounts.ts';
 import type { FaultClass } from '../../model/fault.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
-import { mayPersist } from '../server/persistence.ts';
+import { persistenceOf } from '../server/persistence.ts';
 import { dataFolderOf, type Server } from '../server/server.ts';
 import { dataServerOf } from './declared-servers.ts';
 import { serverWorkloads } from './workloads.ts';
@@ -20,5 +20,8 @@ export function inferredClaims(plan: Plan, objects: readonly KubeObject[]): read
 function persistsToClaim(server: Server): boolean {
   const folder = dataFolderOf(server);
   const mounts = folder === null ? server.container.mounts : [mountAt(server.container, folder)];
-  return mayPersist(server) && mounts.some((mount) => mount?.source === 'persistentVolumeClaim');
+  return (
+    persistenceOf(server).acrossStop !== false &&
+    mounts.some((mount) => mount?.source === 'persistentVolumeClaim')
+  );
 }

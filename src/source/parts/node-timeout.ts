@@ -1,6 +1,6 @@
 import { asMap } from '../../model/json-value.ts';
 import { flagNumbers, numbersIn, unanimousNumber } from '../server/likely.ts';
-import { settingValue } from '../server/server.ts';
+import { isNamed, settingValue } from '../server/server.ts';
 import { isScript } from '../server/texts.ts';
 import type { Setup } from '../setup.ts';
 import { dataServerOf } from './declared-servers.ts';
@@ -25,7 +25,9 @@ export function nodeTimeoutElsewhere(
   return (
     unanimousNumber(servers.flatMap((server) => flagNumbers(server, name))) ??
     numbersIn([configFile ?? ''], name).at(-1) ??
-    unanimousNumber(servers.flatMap((server) => Number(settingValue(server, name, '')) || [])) ??
+    unanimousNumber(
+      servers.flatMap((one) => (isNamed(one, name) && settingValue(one, name)) || []),
+    ) ??
     unanimousNumber(texts.flatMap((text) => numbersIn([text], name).slice(isScript(text) ? 0 : -1)))
   );
 }

@@ -1,11 +1,13 @@
 import { posix } from 'node:path';
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
+import { isPersistent, mountsOf } from '../../kube/resolved/mounts.ts';
 import { containersOf } from '../../kube/resolved/pod.ts';
+import { defaultWord } from '../../model/directives.ts';
 import { asList, isMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { hasDataVolume, mayPersist, savesOnRequest } from '../server/persistence.ts';
+import { hasDataVolume, persistenceOf } from '../server/persistence.ts';
 import { mountedFiles, withoutComments } from '../server/texts.ts';
-import { outlivesPod } from './data-volume.ts';
 import { dataServerOf } from './declared-servers.ts';
 import { mayRemove } from './removed-files.ts';
 
@@ -38,12 +40,12 @@ export function mayLoseDataOnRestart(
   container: string,
 ): boolean | null {
   const { aof, dataFolder, stateFolder } = disk;
-  const isPersistent = (folder: string | null) =>
+  const isKept = (folder: string | null) =>
     workload === undefined || folder === null || outlivesPod(workload, container, folder) !== false;
   // A node that lost its state file returns with a new id, which no replica follows.
-  if (!isPersistent(stateFolder)) return false;
+  if (!isKept(stateFolder)) return false;
   if (aof === null) return null;
-  if (!aof || !isPersistent(dataFolder)) return true;
+  if (!aof || !isKept(dataFolder)) return true;
   if (workload === undefined) return false;
   const pod = valueAt(workload, podTemplatePath(workload) ?? []);
   const files = mountedFiles(objects, workload).map(({ text }) => text);
@@ -69,8 +71,10 @@ export function dataEndsWithPod(
   workload: KubeObject | undefined,
 ): boolean {
   const server = workload && dataServerOf(objects, workload);
-  if (!server || savesOnRequest(server)) return false;
-  return !(saves ?? mayPersist(server)) || !hasDataVolume(server, dataFolder ?? undefined);
+  if (!server) return false;
+  const { savesOnRequest, acrossStop } = persistenceOf(server);
+  if (savesOnRequest) return false;
+  return (saves ?? acrossStop) === false || !hasDataVolume(server, dataFolder ?? undefined);
 }
 
 /**
@@ -78,9 +82,12 @@ export function dataEndsWithPod(
  * folder of them. It does not read its RDB snapshot.
  */
 function aofFiles({ aofFile, aofFolder }: Disk): readonly string[] {
-  const file = aofFile ?? 'appendonly.aof';
+  const file = aofFile ?? defaultWord('appendfilename') ?? '';
   const parts = ['manifest', '1.base.rdb', '1.base.aof', '1.incr.aof'];
-  return [file, ...parts.map((part) => `${aofFolder ?? 'appendonlydir'}/${file}.${part}`)];
+  return [
+    file,
+    ...parts.map((part) => `${aofFolder ?? defaultWord('appenddirname')}/${file}.${part}`),
+  ];
 }
 
 /** Every text in a pod. A command with its arguments is one text, and a script among them another. */
@@ -92,4 +99,20 @@ function textsIn(value: unknown): readonly string[] {
   const scripts = words.filter((word) => /\s/.test(word));
   const line = words.filter((word) => !scripts.includes(word)).join(' ');
   return [line, ...scripts, ...Object.values(rest).flatMap(textsIn)];
+}
+
+/**
+ * Whether what a container writes into a folder outlives its pod: the innermost volume mounted there
+ * decides, and without one the files are the container's own. Null when nothing is known of the
+ * workload. Pure.
+ */
+export function outlivesPod(
+  workload: KubeObject | undefined,
+  container: string,
+  folder: string,
+): boolean | null {
+  if (!workload || podTemplatePath(workload) === null) return null;
+  return containersIn(workload).some(
+    (one) => one.name === container && isPersistent({ mounts: mountsOf(one) }, folder),
+  );
 }

@@ -1,6 +1,7 @@
 import { objectError } from '../../kube/manifest-source.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import { referencesOf } from '../../kube/resolved/references.ts';
+import { defaultWord, directiveValue } from '../../model/directives.ts';
 import type { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupPlan } from '../../model/plan.ts';
@@ -50,8 +51,8 @@ export function requireAccess(
         `the Redis servers only accept TLS (port 0, tls-port ${firstWord(tlsOnly)}); pass their CA certificate with ${tlsFlag(objects, server)}`,
       );
     }
-    const clientAuth = last('tls-auth-clients')?.words ?? ['yes'];
-    if (tlsOnly && clientAuth[0] === 'yes' && tlsClient === null) {
+    const word = (last('tls-auth-clients')?.words ?? [defaultWord('tls-auth-clients')])[0];
+    if (tlsOnly && directiveValue('tls-auth-clients', word) === 'yes' && tlsClient === null) {
       throw refusal(
         last('tls-auth-clients') ?? tlsOnly,
         `the Redis servers ask for a client certificate (tls-auth-clients, by default yes), and the run has none; pass it with ${ca === null ? '--tls and ' : ''}--tls-client secret:NAME or --tls-client file:CERTIFICATE,KEY`,

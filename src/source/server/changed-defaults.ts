@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { posix } from 'node:path';
 import { mountAt } from '../../kube/resolved/mounts.ts';
 import type { Origin } from '../../kube/resolved/origin.ts';
+import { directiveValue } from '../../model/directives.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { ChangedDefault, Setting } from '../../redis/changed-defaults.ts';
 import { likelyLines, linesIn } from './likely.ts';
@@ -40,7 +41,7 @@ const folderUnwritable: Condition = ({ container, settings: { file } }) => {
 
 /** The addresses in a certificate that a pod can have; null when it cannot be read. */
 function podAddressesIn(server: Server): readonly string[] | null {
-  const file = fileAt(server.container, settingValue(server, 'tls-cert-file', '') ?? '');
+  const file = fileAt(server.container, settingValue(server, 'tls-cert-file') ?? '');
   try {
     const names = new X509Certificate(file?.text ?? '').subjectAltName?.split(', ') ?? [];
     return names.filter((name) => /^IP Address:(?!127\.|0:0:0:0:0:0:0:1$)/.test(name));
@@ -67,7 +68,7 @@ const certificateLacksAddress: Condition = (sentinel, watched) => {
 
 /** A line for the default user replaces all its rights. Rules count from left to right. */
 const defaultUserLacksRights: Condition = (server) => {
-  const path = settingValue(server, 'aclfile', '');
+  const path = settingValue(server, 'aclfile');
   const file = fileAt(server.container, path ?? '');
   const lines = file ? linesIn(file, 'user') : likelyLines(server, 'user');
   const line = lines.findLast(({ words }) => words[0] === 'default');
@@ -100,15 +101,17 @@ export function exposureTo(
   { watched = [], mayBeSet }: { watched?: readonly Server[]; mayBeSet?(name: string): boolean },
 ): Exposure | null {
   const isOn = ([name, value]: Setting): boolean => {
-    const own = settingValue(server, name, '');
-    if (own !== null || !mayBeSet) return own?.toLowerCase() === value;
+    const [own, wanted] = [settingValue(server, name), directiveValue(name, value)];
+    if (own !== null || !mayBeSet) return own === wanted;
     const written = server.settings.directives.findLast((one) => one.name === name);
     // A script may write the line in a branch, which gives no directive.
-    return written ? written.words[0]?.toLowerCase() === value : mayBeSet(`${name} ${value}`);
+    return written
+      ? directiveValue(name, written.words[0]) === wanted
+      : mayBeSet(`${name} ${value}`);
   };
   const isOff = ([name, value]: Setting): boolean => {
-    const own = settingValue(server, name, '');
-    return own === null ? mayBeSet?.(name) === false : own.toLowerCase() !== value;
+    const own = settingValue(server, name);
+    return own === null ? mayBeSet?.(name) === false : own !== directiveValue(name, value);
   };
   if (server.kind !== of || (when && !isOn(when))) return null;
   if (!unless.every(isOff) || (optOut && !isOff(optOut))) return null;

@@ -2,21 +2,16 @@
 import { posix } from 'node:path';
 import { isPersistent, mountAt } from '../../kube/resolved/mounts.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
+import { defaultWord } from '../../model/directives.ts';
 import { mayRemove, pathsInPod } from '../parts/removed-files.ts';
-import { likelyLines } from './likely.ts';
+import { likelyValue } from './likely.ts';
 import type { Server } from './server.ts';
 import { type Step, serverProgram, traceStart } from './trace.ts';
 
-const defaultNames = {
-  dbfilename: 'dump.rdb',
-  appendfilename: 'appendonly.aof',
-  appenddirname: 'appendonlydir',
-} as const;
-
-export type FileSetting = keyof typeof defaultNames;
+export type FileSetting = 'dbfilename' | 'appendfilename' | 'appenddirname';
 
 export function likelyFileName(server: Server, setting: FileSetting): string {
-  return likelyLines(server, setting).at(-1)?.words[0] ?? defaultNames[setting];
+  return likelyValue(server, setting) ?? defaultWord(setting) ?? '';
 }
 
 export function mayClearData(server: Server, folder: string): boolean {

@@ -4,10 +4,10 @@ import type { Container } from '../../kube/resolved/pod.ts';
 import { fieldOf } from '../../kube/resolved/value.ts';
 import { portNumber, portsOf } from '../../kube/service-ports.ts';
 import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
+import { defaultWord, usualSpelling } from '../../model/directives.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import {
-  configBytes,
   type DataFacts,
   recordedSettings,
   type ServerFacts,
@@ -82,7 +82,7 @@ export function factsOf(
             isRewritten: addressRewrites(server).length > 0,
           },
     memoryLimitBytes: memoryLimitBytes(container) || null,
-    maxmemoryBytes: maxmemoryBytes(server) || null,
+    maxmemoryBytes: settingValue(server, 'maxmemory') || null,
     runAs: { user: idOf(container, 'runAsUser'), group: idOf(container, 'runAsGroup') },
     spreadKeys: spreadKeysOf(container.pod),
     gracePeriodSeconds: Number(container.pod.terminationGracePeriodSeconds ?? 30) || 0,
@@ -122,11 +122,6 @@ export function factsOf(
 /** 0 without a limit. */
 export function memoryLimitBytes({ spec }: Container): number {
   return Number((quantityOf(valueAt(spec, ['resources', 'limits', 'memory'])) ?? 0n) / oneUnit);
-}
-
-/** Null when the limit is not known. */
-export function maxmemoryBytes(server: Server): number | null {
-  return configBytes(settingValue(server, 'maxmemory', '0') ?? '');
 }
 
 /** The container's variable that has status.podIP. */
@@ -213,7 +208,7 @@ function clientOf(server: Server): Pick<ServerFacts, 'port' | 'cli'> {
   const [plain, secure] = ['port', 'tls-port'].map((name) => likelyNumber(server, name));
   const [family = 'redis'] = /^(valkey|keydb)/.exec(server.launch?.program ?? '') ?? [];
   if (plain !== 0 || typeof secure !== 'number') {
-    const usual = server.kind === 'data' ? 6379 : 26_379;
+    const usual = Number(defaultWord('port', server.kind));
     return { port: typeof plain === 'number' && plain > 0 ? plain : usual, cli: `${family}-cli` };
   }
   const files = Object.entries(tlsOptions).map(([option, name]) => {
@@ -228,7 +223,7 @@ function clientOf(server: Server): Pick<ServerFacts, 'port' | 'cli'> {
 }
 
 function settingsOf(server: Server): Readonly<Record<string, SettingFacts>> {
-  const entries = Object.keys(recordedSettings).flatMap((name): [string, SettingFacts][] => {
+  const entries = recordedSettings.flatMap((name): [string, SettingFacts][] => {
     const setting = server.setting(name);
     const isForSentinels = name.startsWith('sentinel ');
     if (setting.state === 'default' || (isForSentinels && server.kind === 'data')) return [];
@@ -241,7 +236,7 @@ function settingsOf(server: Server): Readonly<Record<string, SettingFacts>> {
     const isShown = !secretSettings.includes(name) && words.every((word) => plainWord(word));
     const file = server.settings.fileOrigin;
     const isInFile = file?.object === origin.object && file.path.join() === origin.path.join();
-    return [[name, { value: isShown ? words.join(' ') : null, isInFile }]];
+    return [[name, { value: isShown ? usualSpelling(name, words.join(' ')) : null, isInFile }]];
   });
   return Object.fromEntries(entries);
 }

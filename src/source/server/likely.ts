@@ -8,8 +8,10 @@ import type { Origin } from '../../kube/resolved/origin.ts';
 import { linesBelow } from '../../kube/resolved/origin.ts';
 import { textOf } from '../../kube/resolved/value.ts';
 import { writtenAt } from '../../kube/resolved/variables.ts';
+import type { DirectiveName, DirectiveValue } from '../../model/directives.ts';
+import { directiveValue } from '../../model/directives.ts';
 import { fieldAt } from '../../model/json-value.ts';
-import { dataFolderOf, type Server } from './server.ts';
+import { dataFolderOf, type Server, settingValue } from './server.ts';
 import { canonical, type Directive, wordsOf } from './settings.ts';
 import {
   commandOf,
@@ -75,6 +77,16 @@ export function likelyLines(server: Server, name: string): readonly Line[] {
   const files = filesOf(server).filter(({ text }) => !isScript(text));
   const given = sure.filter((one) => one.isVerbatim || one.origin === server.launch?.origin);
   return [...files.flatMap((file) => linesIn(file, name)), ...given];
+}
+
+/** A setting's value. Of a hidden one, that which its likely lines give, and never the default. */
+export function likelyValue<Name extends DirectiveName>(
+  server: Server,
+  name: Name,
+): DirectiveValue<Name> {
+  return (
+    settingValue(server, name) ?? directiveValue(name, likelyLines(server, name).at(-1)?.words[0])
+  );
 }
 
 /** The container's command. Where that starts two servers, only its steps for this one. */

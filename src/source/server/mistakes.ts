@@ -69,8 +69,8 @@ export function ephemeralFolder(server: Server): string | null {
 
 /** The path of nodes.conf; null outside a cluster, and when it is not known. */
 export function nodesConfOf(server: Server): string | null {
-  if (settingValue(server, 'cluster-enabled', 'no') !== 'yes') return null;
-  const name = settingValue(server, 'cluster-config-file', 'nodes.conf');
+  if (settingValue(server, 'cluster-enabled') !== true) return null;
+  const name = settingValue(server, 'cluster-config-file');
   if (name === null || /[$%{]/.test(name)) return null;
   const folder = name.startsWith('/') ? '/' : dataFolderOf(server);
   return folder === null ? null : posix.resolve(folder, name);
@@ -142,8 +142,8 @@ export function announcesNoIp(server: Server): boolean {
 
 export function requiresFullCoverage(server: Server): boolean {
   return (
-    settingValue(server, 'cluster-enabled', 'no') === 'yes' &&
-    settingValue(server, 'cluster-require-full-coverage', 'yes') === 'yes'
+    settingValue(server, 'cluster-enabled') === true &&
+    settingValue(server, 'cluster-require-full-coverage') === true
   );
 }
 
@@ -156,8 +156,8 @@ export function lacksMasterauth(server: Server): boolean {
 
 /** The setting whose 0 switches the write fence off; null with a fence, or when that is not known. */
 export function writeFenceOffBy(server: Server): string | null {
-  if (settingValue(server, 'min-replicas-to-write', '0') === '0') return 'min-replicas-to-write';
-  return settingValue(server, 'min-replicas-max-lag', '10') === '0' ? 'min-replicas-max-lag' : null;
+  const names = ['min-replicas-to-write', 'min-replicas-max-lag'] as const;
+  return names.find((name) => settingValue(server, name) === 0) ?? null;
 }
 
 /** Whether the loss of one Sentinel leaves too few for the quorum or for a majority. */

@@ -1,5 +1,7 @@
 import { posix } from 'node:path';
 import { type Container, containersOf } from '../../kube/resolved/pod.ts';
+import type { DirectiveName, DirectiveValue } from '../../model/directives.ts';
+import { defaultWord, directiveValue } from '../../model/directives.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isPlainImage } from './images.ts';
@@ -217,17 +219,27 @@ function sharesVolume({ mounts }: Container, other: Container): boolean {
   return mounts.some(({ name }) => other.mounts.some((mount) => mount.name === name));
 }
 
-/** A setting's first word, or `fallback` where it has its default; null when that is not known. */
-export function settingValue(server: Server, name: string, fallback: string): string | null {
+/** A setting's value, or its default where nothing sets it; null when that is not known. */
+export function settingValue<Name extends DirectiveName>(
+  server: Pick<Server, 'kind' | 'setting'>,
+  name: Name,
+): DirectiveValue<Name> {
   const setting = server.setting(name);
-  if (setting.state === 'default') return fallback;
-  return setting.state === 'set' ? (setting.words[0] ?? null) : null;
+  if (setting.state === 'hidden') return null;
+  const word = setting.state === 'set' ? setting.words[0] : defaultWord(name, server.kind);
+  return directiveValue(name, word);
+}
+
+/** Whether a line or a script names the setting. One that is merely hidden is not named. */
+export function isNamed(server: Pick<Server, 'setting'>, name: string): boolean {
+  const setting = server.setting(name);
+  return setting.state !== 'default' && setting.origin !== null;
 }
 
 /** The folder that the server writes to; null when that is not known. */
 export function dataFolderOf(server: Server): string | null {
   const { workingDir, image } = server.container.spec;
-  const folder = settingValue(server, 'dir', '.');
+  const folder = settingValue(server, 'dir');
   if (folder === null || /[$%{]/.test(folder)) return null;
   if (folder.startsWith('/')) return posix.resolve(folder);
   if (server.start.steps.some(({ program }) => program === 'cd' || program === 'pushd'))

@@ -270,6 +270,9 @@ export function settingsOf({ container, launch, traces, later }: SettingSources)
       if (origin || (blindUntil >= 0 && index < blindUntil)) {
         return { state: 'hidden', origin: origin ?? directive?.origin ?? null };
       }
+      // `replicaof no one` is the default, spelled out.
+      if (name === 'replicaof' && directive?.words.join(' ').toLowerCase() === 'no one')
+        return { state: 'default' };
       return directive ? { state: 'set', ...directive } : { state: 'default' };
     },
   };

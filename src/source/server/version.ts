@@ -11,7 +11,7 @@ import {
   type ServerVersion,
   type Trait,
 } from '../../redis/versions.ts';
-import { type Server, settingValue } from './server.ts';
+import type { Server } from './server.ts';
 
 /** A major and a minor version. */
 export type Release = readonly [major: number, minor: number];
@@ -86,19 +86,6 @@ export function isAfterArrivalOf(server: Server, trait: Trait): boolean {
 /** Whether the server has no argument, and may lose its default snapshots with the first one. */
 export function needsSaveFlags(server: Server): boolean {
   return server.launch?.words.length === 1 && !surelyHas(server, 'keeps-default-saves');
-}
-
-/** Whether a `save` rule is in force; null when that is not known. */
-export function takesSnapshots(server: Server): boolean | null {
-  const newest = imageVersionOf(server)?.newest;
-  // Before 6.2, any argument ends the default rules (redis/redis#5629).
-  const isReset =
-    newest &&
-    !hasTrait({ family: 'redis', version: newest.join('.') }, 'keeps-default-saves') &&
-    Number(server.launch?.words.length) > 1 &&
-    server.settings.get('save').state === 'default';
-  const save = settingValue(server, 'save', isReset ? '' : '3600');
-  return save === '' ? false : /^\d/.test(save ?? '') || null;
 }
 
 /** The newest release behind the server's tag, with its patch number if the tag has one. */

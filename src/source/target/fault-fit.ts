@@ -84,8 +84,7 @@ export function refuseUnfitFaults(plan: Plan, facts: DeclaredFacts): void {
 function layoutOf({ setup }: Plan, facts: DeclaredFacts): Layout | null {
   const count = declaredPodCount(facts.objects, facts.servers);
   if (count === null || facts.servers.length > 1) return null;
-  if (hasSentinels(facts) || allSay(facts, 'cluster-enabled', 'no'))
-    return { shards: 1, members: count };
+  if (hasSentinels(facts) || allHaveMode(facts, 'standalone')) return { shards: 1, members: count };
   const members = 1 + (setup.clusterReplicas ?? 1);
   const isOurs = isShipped(setup) || setup.form === 'tool';
   return isOurs && count % members === 0 ? { shards: count / members, members } : null;
@@ -142,7 +141,7 @@ function missingWorker(
 
 /** With the control plane. Two workers keep a shard apart, and three a cluster's majority. */
 export function nodesToLoseOne(facts: DeclaredFacts): number {
-  if (allSay(facts, 'cluster-enabled', 'yes')) return 4;
+  if (allHaveMode(facts, 'cluster')) return 4;
   const { objects, servers } = facts;
   const hasReplica = serversOf(objects).some(({ workload, setting }) => {
     const replicaOf = setting('replicaof');
@@ -157,7 +156,7 @@ function missingPart({ fault, hold, target }: FaultStep, facts: DeclaredFacts): 
   const { provider, servers, objects } = facts;
   const { only, needs, takesClaim } = findFault(fault);
   const hasSlot = target !== null && 'slot' in target;
-  if ((only === 'cluster' || hasSlot) && allSay(facts, 'cluster-enabled', 'no')) {
+  if ((only === 'cluster' || hasSlot) && allHaveMode(facts, 'standalone')) {
     return `${hasSlot ? 'of a slot ' : ''}needs a Redis Cluster, and no server has cluster-enabled yes`;
   }
   if (only === 'sentinel-pods' && !objects.some((object) => markedPart(object) === 'sentinel')) {
@@ -227,14 +226,11 @@ function missingPod({ fault, target }: FaultStep, facts: DeclaredFacts): string 
     : null;
 }
 
-/** Whether every server surely has this value of a setting that is off by default. */
-export function allSay(
-  { objects, servers }: DeclaredFacts,
-  setting: string,
-  value: 'yes' | 'no',
-): boolean {
+/** Whether every server surely starts in this mode. */
+function allHaveMode({ objects, servers }: DeclaredFacts, mode: 'cluster' | 'standalone'): boolean {
   const saying = serversOf(objects).filter(
-    (server) => server.kind === 'data' && settingValue(server, setting, 'no') === value,
+    (server) =>
+      server.kind === 'data' && settingValue(server, 'cluster-enabled') === (mode === 'cluster'),
   );
   return servers.every((one) => saying.some(({ workload }) => workload === one));
 }

@@ -57,6 +57,9 @@ test.each([
   [[`echo "dir /data" >> ${kept}`, withFlag], {}, true],
   [[`echo "dir /data" >> ${kept}`, `exec docker-entrypoint.sh redis-server ${kept}`], {}, true],
   [[`echo "loadmodule /modules/a.so" >> ${kept}`, `exec redis-server ${kept}`], {}, true],
+  // The unknown program hides the settings, but not the flag.
+  [['prepare-node', `echo "dir /data" >> ${kept}`, withFlag], {}, true],
+  [[`echo "config-rewrite-source-aware yes" >> ${kept}`, withFlag], {}, false],
   [[`echo "dir /data" > ${kept}`, withFlag], {}, false],
   [[`touch ${kept}`, `sed -i /^loadmodule/d ${kept}`, withFlag], {}, false],
   [

@@ -1,4 +1,5 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
+import { reportedPersistence } from '../../../model/directives.ts';
 import type { DurabilityEvent } from '../../../model/event/disk.ts';
 import { masteredShard } from '../../../model/fault.ts';
 import { restartedContainer } from '../../../model/kube/pod.ts';
@@ -13,7 +14,7 @@ import { during, type IndexedFault, ofKind, type RunIndex } from '../../run-inde
 import { wasStopped } from '../../structure/pod-trouble.ts';
 
 /** What the masters that a fault hit reported before it. Null in a field: unknown, or they differ. */
-export interface Persistence {
+export interface VictimDisk {
   readonly appendOnly: boolean | null;
   /** A claim is known to hold the data directory. */
   readonly hasClaim: boolean;
@@ -28,17 +29,17 @@ function masterVictims({ victims }: FaultAccount): FaultAccount['victims'] {
   return victims.filter(({ target }) => masteredShard(target) !== null);
 }
 
-export function persistenceOf(run: RunIndex, account: FaultAccount): Persistence | null {
+export function victimDiskOf(run: RunIndex, account: FaultAccount): VictimDisk | null {
   const pods = masterVictims(account).map(({ target }) => target.pod);
   const profiles = ofKind(run.events, 'server-profile').filter(
     ({ stage, faultId, pod }) =>
       stage === 'before' && faultId === account.fault.id && pods.includes(pod),
   );
   if (profiles.length === 0) return null;
-  const allHave = (value: string) =>
-    profiles.every(({ settings }) => settings.appendonly === value);
+  const allHave = (value: boolean) =>
+    profiles.every(({ settings }) => reportedPersistence(settings).appendOnly === value);
   return {
-    appendOnly: allHave('yes') ? true : allHave('no') ? false : null,
+    appendOnly: allHave(true) ? true : allHave(false) ? false : null,
     hasClaim: profiles.every(({ container }) => container?.dataClaim != null),
     lostPower: traitsOf(account.fault.name).ends === 'power',
     diedUnsaved:
@@ -69,7 +70,8 @@ export function racedLastSave(run: RunIndex, account: FaultAccount): boolean {
     );
     const claim = before?.container?.dataClaim;
     if (!claim || claim !== after?.container?.dataClaim) return false;
-    if (!before.settings.save || before.settings.appendonly !== 'no') return false;
+    const { appendOnly, snapshots } = reportedPersistence(before.settings);
+    if (!snapshots || appendOnly !== false) return false;
     const isGraceful = pods.some(({ pod }) => pod.uid === uid && (pod.graceSeconds ?? 0) > 1);
     const gone = ofKind(run.events, 'pod-gone').find((event) => event.uid === uid);
     const started = pods.find(
@@ -163,7 +165,7 @@ export function missingPersistence({
   persistence,
   wiped,
 }: {
-  readonly persistence: Persistence | null;
+  readonly persistence: VictimDisk | null;
   readonly wiped: boolean;
 }): Advice | null {
   if (persistence?.lostClaim) return copyElsewhere;

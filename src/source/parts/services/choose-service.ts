@@ -156,10 +156,7 @@ function masterWorkloads({ objects, redis }: ClientSource): readonly KubeObject[
   const signs: readonly ((workload: KubeObject) => boolean)[] = [
     (workload) => podCount([workload]) === 0,
     (workload) =>
-      servers.some((server) => {
-        const setting = server.setting('replicaof');
-        return server.workload === workload && setting.state === 'set' && setting.words[0] !== 'no';
-      }),
+      servers.some((one) => one.workload === workload && one.setting('replicaof').state === 'set'),
     // A vendor's image takes the role from a variable.
     (workload) => /"value":"(replica|slave)"/.test(podTexts(index, workload).configuration),
     (workload) => /(replica|slave)of\b(?! no one)/i.test(podTexts(index, workload).script),
@@ -178,11 +175,11 @@ function declaresCluster({ objects, redis }: ClientSource): boolean {
   const index = indexOf(objects);
   return serversOf(objects).some((server) => {
     if (server.kind !== 'data' || !redis.includes(server.workload)) return false;
-    const enabled = settingValue(server, 'cluster-enabled', 'no');
-    if (enabled !== null) return enabled.toLowerCase() === 'yes';
+    const enabled = settingValue(server, 'cluster-enabled');
+    if (enabled !== null) return enabled;
     return (
       declaredPorts(server.container.spec).includes(clusterBusPort) ||
-      /cluster-enabled\W+yes/.test(podTexts(index, server.workload).configuration)
+      /cluster-enabled\W+yes/i.test(podTexts(index, server.workload).configuration)
     );
   });
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { outlivesPod } from '../../../../src/source/parts/data-volume.ts';
+import { outlivesPod } from '../../../../src/source/parts/restart-data-loss.ts';
 
 const mounted = (mounts: readonly string[], volumes: readonly object[] = []) => ({
   apiVersion: 'apps/v1',

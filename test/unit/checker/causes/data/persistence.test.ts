@@ -3,9 +3,9 @@ import type { FaultAccount } from '../../../../../src/checker/availability/fault
 import type { CauseContext } from '../../../../../src/checker/causes/context.ts';
 import {
   missingPersistence,
-  type Persistence,
-  persistenceOf,
   racedLastSave,
+  type VictimDisk,
+  victimDiskOf,
 } from '../../../../../src/checker/causes/data/persistence.ts';
 import { persistenceWithAnyLoss } from '../../../../../src/checker/warnings/detectors.ts';
 import { replacementBeforeSave } from '../../../../../src/checker/warnings/last-save.ts';
@@ -16,7 +16,7 @@ import { explained, failed } from '../build-context.ts';
 import { scripts } from '../role-script.ts';
 
 const lost = { kind: 'lost', copied: false, atUs: 8e6 } as const;
-const snapshots: Persistence = { appendOnly: false, hasClaim: true, lostPower: false };
+const snapshots: VictimDisk = { appendOnly: false, hasClaim: true, lostPower: false };
 
 test.each([true, false])(
   'older files explain missing keys only after a restart: %s',
@@ -155,7 +155,7 @@ test.each([
   ['master-delete', null, /^Mount a volume/],
 ])('a master that is empty after %s, with the claim %s, gets %s', (name, dataClaim, advice) => {
   const account = { fault: indexedFault({ name }), victims: [{ target: victim }] };
-  const persistence = persistenceOf(replaced({ dataClaim }), account);
+  const persistence = victimDiskOf(replaced({ dataClaim }), account);
   const { fix } = explained(failed('counter-continuity', lost), { wiped: true, persistence });
   expect(fix.summary).toMatch(advice);
 });
