@@ -1,5 +1,6 @@
 /** What the stages of the check share. */
 
+import type { FailoverFacts } from '../checker/failover-facts.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
@@ -8,7 +9,6 @@ import type { PlanSource } from '../plan/plan-source.ts';
 import type { Runs } from '../trials/runs.ts';
 import type { Trial } from '../trials/trial.ts';
 import type { Change, ComparedChange } from './change.ts';
-import type { FailoverFacts } from './compare/failover-facts.ts';
 import type {
   ChangeRun,
   ComparedFailure,

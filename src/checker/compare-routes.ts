@@ -2,14 +2,14 @@
 
 import { routeChanges, seenAtMaster } from '../expectations/route-changes.ts';
 import type { Pairing } from '../model/application/pairing.ts';
-import { stateOf } from '../model/application/routes.ts';
+import { policyDoubt, stateOf, unjudgedPart } from '../model/application/routes.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { Finding } from '../model/verdict/finding.ts';
-import { routesFinding, triedClients } from './applications/routes.ts';
+import { routesFinding, routeText, triedClients } from './applications/routes.ts';
 import { symptomsOfKind } from './causes/cause.ts';
 import { routeCauses } from './causes/service/routes.ts';
 import { ofKind } from './run-index.ts';
-import { fallsOf } from './warnings/routes.ts';
+import { brokenRoutes, fallsOf, mixedRoutes, needlessPasswords } from './warnings/routes.ts';
 
 /** Whether a route may have been better in the base. */
 export function needsBaseRoutes(head: readonly RunEvent[]): boolean {
@@ -47,4 +47,27 @@ export function compareRoutes(
   const why = `${explanation}. ${summary}`;
   const fix = { summary, place: lost.place };
   return { finding: { ...finding, cause: { id }, explanation, why, fix }, warnings };
+}
+
+/** What is wrong with the routes of an install without load, whatever the base had. */
+export function warningsOfInstall(events: readonly RunEvent[]): readonly string[] {
+  return [brokenRoutes, mixedRoutes, needlessPasswords]
+    .flatMap((detect) => detect({ events }))
+    .map(({ message }) => message);
+}
+
+/** What an install has left open about the routes of these workloads. */
+export function unjudgedRoutes(
+  events: readonly RunEvent[],
+  workloads: readonly string[],
+): readonly string[] {
+  const clients = triedClients(events)?.filter(({ workload }) => workloads.includes(workload));
+  return (clients ?? []).flatMap(({ workload, routes }) =>
+    routes.flatMap((route) => {
+      if (!route.counts) return [];
+      if (stateOf(route) === 'unknown') return routeText(workload, route);
+      const doubts = [policyDoubt(route), unjudgedPart(route)];
+      return doubts.flatMap((doubt) => (doubt ? `${workload}: ${doubt}` : []));
+    }),
+  );
 }

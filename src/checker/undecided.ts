@@ -1,10 +1,10 @@
 import { hostStalls, stalledUs } from '../expectations/host-stall.ts';
 import { traitsOf } from '../fault/catalogue.ts';
 import type { RunEvent } from '../model/event.ts';
-import type { FaultTarget } from '../model/fault.ts';
 import { firstAttemptOf, numberOf } from '../model/fault-step.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
-import { type CheckId, type Finding, isFailure } from '../model/verdict/finding.ts';
+import { type Finding, isFailure } from '../model/verdict/finding.ts';
+import type { UndecidedFault } from '../model/verdict/undecided-fault.ts';
 import { topologyOf } from '../topology/catalogue.ts';
 import { finalStates } from './applications/judge-applications.ts';
 import { isOk, triesOf } from './applications/probes/tries.ts';
@@ -18,14 +18,6 @@ import { type Evidence, type IndexedFault, ofKind, type RunIndex } from './run-i
 import { formedFinding } from './structure/start/formed.ts';
 import { isRepeatable } from './verdict/repeats.ts';
 import { applyVerdictSteps } from './verdict/steps.ts';
-
-/** A fault of the plan that another attempt may decide. */
-export interface UndecidedFault {
-  readonly number: number;
-  /** Whom its first attempt hit. */
-  readonly targets: readonly FaultTarget[];
-  readonly checks: readonly CheckId[];
-}
 
 /**
  * The faults that are worth repeating, by the evidence of a run that is still under load. There are

@@ -1,6 +1,6 @@
 /** All the runs of `fix`: the fresh installs, and the rollout of the last one's patch. */
 import { join } from 'node:path';
-import { freshInstall } from '../checker/structure/fresh-install.ts';
+import { freshInstall } from '../checker/upgrade-facts.ts';
 import { UsageError } from '../model/errors.ts';
 import { cureId } from '../patch/build.ts';
 import { type PlannedUpgrade, upgradeFromBase } from '../run/upgrade-from-base.ts';

@@ -1,4 +1,5 @@
 import type { HistoryBuilder } from '../checker/history.ts';
+import type { Question } from '../checker/questions.ts';
 import type { ProbeTally } from '../expectations/liveness.ts';
 import type { OwnedWorkload } from '../kube/owned-workloads.ts';
 import type { WriteError } from '../model/errors.ts';
@@ -19,7 +20,6 @@ import type { Setup } from '../source/setup.ts';
 import type { ReportFolder } from '../stored/report-folder.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { PackedClient } from './clients/client-objects.ts';
-import type { Question } from './fault/judge/questions.ts';
 import type { ObserverClient } from './watch/observer-client.ts';
 import type { Progress } from './watch/progress.ts';
 import type { Recorder } from './watch/recorder.ts';

@@ -132,6 +132,7 @@ const subfolders: Readonly<Record<string, readonly string[]>> = {
     'client-package',
   ],
   checker: [
+    'course',
     'causes',
     'warnings',
     'seen',

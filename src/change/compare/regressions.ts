@@ -1,5 +1,6 @@
 /** How a change makes the failover worse than its base's. Measured seconds decide nothing. Pure. */
 import { isDeepStrictEqual } from 'node:util';
+import type { FailoverFacts, Stop } from '../../checker/failover-facts.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import { podSpecOf } from '../../kube/resolved/objects.ts';
 import { formatMs } from '../../model/duration.ts';
@@ -8,7 +9,6 @@ import { lossRuleIds } from '../../model/setting-rules.ts';
 import { serversOf } from '../../source/server/server.ts';
 import type { Source } from '../../source/source.ts';
 import type { Difference, Regression } from '../result.ts';
-import type { FailoverFacts, Stop } from './failover-facts.ts';
 import { scriptsOf } from './start-inputs.ts';
 
 export interface FailoverSide {

@@ -1,10 +1,11 @@
 /** Compares the failover of the fresh install with that of the base, from runs that were made anyway. */
+
+import { type FailoverFacts, failoverFacts } from '../../checker/failover-facts.ts';
 import { indexEvidence } from '../../checker/index-evidence.ts';
 import { regressionRule } from '../../lint/rules/upgrade.ts';
 import { readEvidence } from '../../stored/stored-evidence.ts';
 import type { Trial } from '../../trials/trial.ts';
 import type { ComparedChange } from '../change.ts';
-import { type FailoverFacts, failoverFacts } from '../compare/failover-facts.ts';
 import { regressionsOf } from '../compare/regressions.ts';
 import type { Block, RunningContext } from '../context.ts';
 import type { Difference, Regression } from '../result.ts';

@@ -2,12 +2,15 @@
 
 import { join, resolve } from 'node:path';
 import { routeResults } from '../../checker/applications/route-results.ts';
-import { routeText, triedClients } from '../../checker/applications/routes.ts';
-import { compareRoutes, needsBaseRoutes } from '../../checker/compare-routes.ts';
+import { triedClients } from '../../checker/applications/routes.ts';
+import {
+  compareRoutes,
+  needsBaseRoutes,
+  unjudgedRoutes,
+  warningsOfInstall,
+} from '../../checker/compare-routes.ts';
 import { shortened } from '../../checker/evidence.ts';
-import { brokenRoutes, mixedRoutes, needlessPasswords } from '../../checker/warnings/routes.ts';
 import { ignoreLine, reasonPlaceholder } from '../../kube/ignore-annotation.ts';
-import { policyDoubt, stateOf, unjudgedPart } from '../../model/application/routes.ts';
 import { ImageGoneError, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -35,11 +38,7 @@ export async function routesStep(context: RunningContext): Promise<Block | null>
   const { finding, warnings: falls } = compareRoutes(base, head, context.change.routes.pairing);
   const verdict = finding?.verdict ?? 'pass';
   // A run has reported these itself.
-  const events = ofRun || verdict === 'fail' ? [] : head;
-  const atStart = [brokenRoutes, mixedRoutes, needlessPasswords].flatMap((detect) =>
-    detect({ events }),
-  );
-  const warnings = [...falls, ...atStart.map(({ message }) => message)];
+  const warnings = ofRun || verdict === 'fail' ? falls : [...falls, ...warningsOfInstall(head)];
   for (const text of warnings) state.warn('route', text);
   state.judged(verdict);
   if (finding && verdict !== 'pass') state.routes = finding;
@@ -78,15 +77,7 @@ async function installHead(context: RunningContext): Promise<readonly RunEvent[]
   if (!clients) state.skipped(stage, `the set-up did not become healthy; see ${reportDir}`);
   const results = routeResults(events);
   for (const line of results ? sectionLines(routeTable(results)) : []) runs.say(line);
-  const changed = clients?.filter(({ workload }) => change.routes.changed.includes(workload));
-  const unjudged = (changed ?? []).flatMap(({ workload, routes }) =>
-    routes.flatMap((route) => {
-      if (!route.counts) return [];
-      if (stateOf(route) === 'unknown') return routeText(workload, route);
-      const doubts = [policyDoubt(route), unjudgedPart(route)];
-      return doubts.flatMap((doubt) => (doubt ? `${workload}: ${doubt}` : []));
-    }),
-  );
+  const unjudged = unjudgedRoutes(events, change.routes.changed);
   if (unjudged.length > 0)
     state.warn('not judged', shortened(unjudged).join('; '), { isGap: true });
   return events;

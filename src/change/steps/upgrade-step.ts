@@ -1,15 +1,10 @@
 import { relative } from 'node:path';
 import { reasonsOf } from '../../checker/compose.ts';
-import { indexEvidence } from '../../checker/index-evidence.ts';
-import { ofKind } from '../../checker/run-index.ts';
-import { freshInstall } from '../../checker/structure/fresh-install.ts';
-import { judgeOperator } from '../../checker/structure/operator-rollout.ts';
-import { warningsOf } from '../../checker/warnings/warnings.ts';
+import { freshInstall, operatorGaps, warningsBeforeRollout } from '../../checker/upgrade-facts.ts';
 import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { defaultFault, upgradeFault } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
 import { notTestedPrefix, type Report } from '../../model/report.ts';
-import { isRunRule } from '../../model/setting-rules.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import { isFailure } from '../../model/verdict/finding.ts';
 import { type PlannedUpgrade, upgradeFromBase } from '../../run/upgrade-from-base.ts';
@@ -99,7 +94,7 @@ export async function upgradeStep(
   }
   for (const text of ran.warnings) state.warn('not held against the change', text);
   for (const line of gapsOfRun(from, ran.report)) state.notTested(line);
-  for (const { text, isSkip } of ran.failure === null ? operatorGaps(ran) : []) {
+  for (const { text, isSkip } of ran.failure === null ? gapsOfOperator(ran) : []) {
     if (isSkip && rulingOn(ran, upgrade, context).verdict === 'pass')
       return skip(`${text}; see ${reportDir}`);
     state.notTested(text);
@@ -144,7 +139,9 @@ async function judgeRollout(
       stepsOf: () => stepsOfRollout(first),
       rulingOn: (one) => rulingOn(one, upgrade, context),
       warningsOf(one) {
-        const ofBase = warningsBeforeRollout(one);
+        const ofBase = warningsBeforeRollout(one.report, () =>
+          readEvidence(one.reportDir, one.report),
+        );
         for (const id of ofBase) state.warningsOfBase.add(id);
         // The fresh install has those of the base's warnings that the change keeps.
         return one.report.warnings?.filter(({ id }) => !ofBase.includes(id)) ?? [];
@@ -167,7 +164,7 @@ function rulingOn(trial: Trial, { hidden }: PlannedUpgrade, { linted }: UpgradeC
   const { report, reportDir } = trial;
   return applyWaivers(report, {
     waivers: linted.waivers,
-    untestable: [...(hidden?.undecided ?? []), ...operatorGaps(trial).map(({ text }) => text)],
+    untestable: [...(hidden?.undecided ?? []), ...gapsOfOperator(trial).map(({ text }) => text)],
     withLossAllowed: () => findingsWithLossAllowed(reportDir, report),
   });
 }
@@ -214,36 +211,8 @@ export function stoppedRollout(report: Report): {
   };
 }
 
-/** What an operator's rollout has left untested, in the words of `upgrade-accepted`. */
-function operatorGaps({ report, reportDir }: Pick<Trial, 'report' | 'reportDir'>): readonly {
-  readonly text: string;
-  readonly isSkip: boolean;
-}[] {
-  const events = report.plan.setup.steps ? readEvents(reportDir) : [];
-  return ofKind(events, 'rollout').flatMap(({ operator }) => {
-    if (!operator) return [];
-    const { outcome, observed } = judgeOperator(events, operator);
-    return outcome === 'untested'
-      ? { text: observed, isSkip: operator.end === 'left-to-owner' }
-      : [];
-  });
-}
-
-/** The ids of the warnings that the base had earned before the change reached it. */
-function warningsBeforeRollout({ report, reportDir }: Trial): readonly string[] {
-  const rollout = report.faults.find(({ name }) => name === upgradeFault);
-  if (!rollout || !report.warnings?.length) return [];
-  const evidence = readEvidence(reportDir, report);
-  const end = evidence.events.findIndex(
-    (one) => one.kind === 'fault' && one.faultId === rollout.id,
-  );
-  const run = indexEvidence({ ...evidence, events: evidence.events.slice(0, Math.max(end, 0)) });
-  const findings = report.checks.filter(({ faultId }) =>
-    run.faults.some(({ id }) => id === faultId),
-  );
-  // Only the settings before the first fault are linted.
-  const ofSettings = report.warnings.filter(({ id }) => isRunRule(id));
-  return [...warningsOf(run, findings), ...ofSettings].map(({ id }) => id);
+function gapsOfOperator({ report, reportDir }: Pick<Trial, 'report' | 'reportDir'>) {
+  return report.plan.setup.steps ? operatorGaps(readEvents(reportDir)) : [];
 }
 
 /** What the provider could not do as production would. */

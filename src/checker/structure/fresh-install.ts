@@ -5,27 +5,13 @@ import {
   type KeptSetting,
   type SettingSides,
 } from '../../expectations/kept-settings.ts';
-import type { FreshInstallEvent } from '../../model/event/settings.ts';
-import type { RunEvent } from '../../model/event.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { serversBehind } from '../../topology/behind-service.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
 import { shortened } from '../evidence.ts';
-import { inOrder, ofKind, type RunIndex, worldAt } from '../run-index.ts';
+import { ofKind, type RunIndex } from '../run-index.ts';
 import { operatorRollout } from './rollout.ts';
-import { plainRoutes, routesToReplicas } from './service-routes.ts';
-
-/** What an upgrade stores of the run with these events, so that it can be judged without that run. */
-export function freshInstall(events: readonly RunEvent[]): FreshInstallEvent {
-  const ordered = inOrder(events);
-  const installed = ofKind(ordered, 'server-settings').find(({ stage }) => stage === 'installed');
-  return {
-    kind: 'fresh-install',
-    servers: installed?.servers ?? [],
-    ...(installed?.digests && { digests: installed.digests }),
-    routes: installed ? plainRoutes(ordered, worldAt(ordered, installed.atUs)) : [],
-  };
-}
+import { routesToReplicas } from './service-routes.ts';
 
 /** Null without a fresh install, and unless the upgrade was applied. */
 function settingSides({ events, faults }: RunIndex): SettingSides | null {

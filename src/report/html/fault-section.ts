@@ -1,8 +1,10 @@
+import { courseOf } from '../../checker/course/course.ts';
 import type { JoinedEvidence } from '../../checker/evaluate.ts';
 import { loadEntryText } from '../../checker/generators.ts';
 import { formatMs, type Span } from '../../model/duration.ts';
 import type { FaultRecord, FaultTarget, Prediction } from '../../model/fault.ts';
 import { masteredShard, targetRoleText } from '../../model/fault.ts';
+import type { LaneStretch } from '../../model/lane.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { counterText } from '../answers/counter-answer.ts';
 import { rateSlices } from '../rate-slices.ts';
@@ -11,15 +13,11 @@ import { signedText, sinceText, timelineRows } from '../tables/timeline-rows.ts'
 import { shownPrediction } from '../text/fault-text.ts';
 import { holdText } from '../text/return-text.ts';
 import { capitalised } from '../verdict-marks.ts';
-import { failuresOf } from './chart/failure-lanes.ts';
 import { faultChartSvg } from './chart/fault-chart.ts';
-import { type LaneStretch, lanesOf } from './chart/lanes.ts';
-import { lastProbeTroubleUs, probeLanesOf } from './chart/probe-lanes.ts';
+import { lanesOf } from './chart/lanes.ts';
 import { type Point, pointOf, type RequestPoints, requestPoints } from './chart/request-points.ts';
-import { routeLanesOf } from './chart/route-lanes.ts';
 import { desktop, type Frame, phone } from './chart/style.ts';
 import { timeAxis } from './chart/time-axis.ts';
-import { longestOutage } from './longest-outage.ts';
 import { html, type Markup, nothing, trusted } from './markup.ts';
 import { foldedSection } from './section.ts';
 import { table } from './table.ts';
@@ -71,15 +69,8 @@ function chartOf({ fault, evidence, checks, dots }: FaultInput): Markup {
     return html`<p>The fault was not injected, so there is no chart.</p>`;
   try {
     const { run } = evidence;
-    const failures = failuresOf(run, fault.id, checks);
-    const violated = [...failures.lanes.values()].flat().filter(({ state }) => state !== 'holds');
-    const routeLanes = routeLanesOf(run, fault.id);
-    const lastUs = Math.max(
-      ...Object.values(timeline).map((ms) => (ms ?? 0) * 1000),
-      ...violated.map(({ toUs }) => toUs),
-      lastProbeTroubleUs(run, fault.id),
-      routeLanes.lastTroubleUs,
-    );
+    const course = courseOf(run, fault, checks);
+    const { failures, lastUs } = course;
     const axis = timeAxis(
       Math.max(0, (timeline.injectedMs * 1000 - beforeUs) / 1e6),
       (lastUs + afterUs) / 1e6,
@@ -90,14 +81,13 @@ function chartOf({ fault, evidence, checks, dots }: FaultInput): Markup {
     const span = { fromUs: axis.fromS * 1e6, toUs: toS * 1e6 };
     const points = requestPoints(run.history, span, dots);
     const contradictions = contradictionsIn(evidence, span);
-    const probes = probeLanesOf(run, span);
-    const routes = routeLanes.within(span);
+    const { probes, routes } = course.within(span);
     const chart = {
       ...axis,
       toS,
       timeline,
       failures,
-      silence: longestOutage(run, fault),
+      outage: course.outage,
       contradictions: contradictions.drawn,
       rates: rateSlices(run.history, span, slices),
       lanes: new Map([

@@ -1,5 +1,4 @@
 import { ofKind } from '../../checker/run-index.ts';
-import type { UndecidedFault } from '../../checker/undecided.ts';
 import { haveSameRoles } from '../../checker/verdict/repeats.ts';
 import { attemptId } from '../../model/event/fault.ts';
 import type { FaultTarget } from '../../model/fault.ts';
@@ -13,6 +12,7 @@ import {
   overlappingNumbers,
   stepOfFault,
 } from '../../model/fault-step.ts';
+import type { UndecidedFault } from '../../model/verdict/undecided-fault.ts';
 import type { ListFacts } from '../../topology/fault-list.ts';
 import { faultListOf } from '../../topology/fault-list.ts';
 import { NoFaultTarget, type RunContext } from '../context.ts';

@@ -1,6 +1,7 @@
 import { loadNeeds } from '../../checker/guards/load.ts';
 import { budgetSlackMs } from '../../expectations/outage-budget.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
+import { tallyAcknowledged } from '../../model/acknowledged-tally.ts';
 import { DeadlineError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import { historyFile } from '../../model/operation.ts';
@@ -17,7 +18,6 @@ import { awaitSteadyPods } from '../setup/start/settle.ts';
 import { timingOf } from '../watch/fault-timing.ts';
 import { announceOutages, startPulse } from '../watch/pulse.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
-import { tallyAcknowledged } from './acknowledged-tally.ts';
 import { recordErrorCounts } from './error-counts.ts';
 import { startPodLoad } from './generators/pod-load.ts';
 import type { Generators } from './load-route.ts';

@@ -1,3 +1,4 @@
+import type { AcknowledgedCounts } from '../../model/acknowledged-tally.ts';
 import type { UsageError, WriteError } from '../../model/errors.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { LoadPlan } from '../../model/plan.ts';
@@ -6,7 +7,6 @@ import type { HttpProtocol } from '../../workload/http-target.ts';
 import { type GeneratorSample, startOpenLoop } from '../../workload/open-loop.ts';
 import { openHttpTarget } from '../../workload/undici-target.ts';
 import { warmUp } from '../../workload/warm-up.ts';
-import type { AcknowledgedCounts } from './acknowledged-tally.ts';
 
 /** A load that is running, with its history on disk. */
 export interface Load extends AsyncDisposable {

@@ -1,4 +1,4 @@
-import { freshInstall } from '../../checker/structure/fresh-install.ts';
+import { freshInstall } from '../../checker/upgrade-facts.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import type { Provider } from '../../provider/provider.ts';

@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { checkAgainstRef } from '../../../src/change/against-ref.ts';
 import { writeChangePage } from '../../../src/change/change-page.ts';
 import { changeLines } from '../../../src/change/result-text.ts';
-import { freshInstall } from '../../../src/checker/structure/fresh-install.ts';
+import { freshInstall } from '../../../src/checker/upgrade-facts.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';

@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../src/checker/evaluate.ts';
 import { worldAt } from '../../../src/checker/run-index.ts';
 import {
-  freshInstall,
   masterServiceFinding,
   settingsFinding,
 } from '../../../src/checker/structure/fresh-install.ts';
+import { freshInstall } from '../../../src/checker/upgrade-facts.ts';
 import { compareSettings, type SettingSides } from '../../../src/expectations/kept-settings.ts';
 import { untestedHookRemarks } from '../../../src/kube/helm/chart-hooks.ts';
 import { type ServerSettings, secretValues } from '../../../src/model/event/settings.ts';

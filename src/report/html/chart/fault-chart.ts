@@ -1,25 +1,21 @@
 import type { EChartsOption } from 'echarts';
 import { init } from '#charts';
-import type { WriteGap } from '../../../checker/availability/outage/longest-gaps.ts';
+import type { FaultCourse } from '../../../checker/course/course.ts';
 import type { FaultTimeline } from '../../../model/fault.ts';
+import type { LaneStretch } from '../../../model/lane.ts';
 import type { RateSlices } from '../../rate-slices.ts';
-import type { Failures } from './failure-lanes.ts';
-import type { LaneStretch } from './lanes.ts';
 import { laneLabel, lanesSeries } from './lanes-series.ts';
 import { bandsOf, outageBand } from './outage-bands.ts';
 import type { Point, RequestPoints } from './request-points.ts';
 import { colours, type Frame, faint, ink, laneHeight, phone } from './style.ts';
 
 /** The data of one fault's chart; times are s since run start. */
-interface FaultChart {
+interface FaultChart extends Pick<FaultCourse, 'failures' | 'outage'> {
   readonly frame: Frame;
-  readonly failures: Failures;
   readonly fromS: number;
   readonly toS: number;
   readonly stepS: number;
   readonly timeline: FaultTimeline;
-  /** The longest time without an acknowledged write; null when clients noticed nothing. */
-  readonly silence: WriteGap | null;
   readonly points: RequestPoints;
   /**
    * Requests that were acknowledged and lost, applied twice, or applied although rejected. All of
@@ -173,7 +169,7 @@ function optionOf(
         ...dots(outcomes[3], colours.bad, chart.contradictions, 7),
         ...(!isPhone && { large: false, symbol: 'diamond' }),
       },
-      { ...rate('acknowledged', colours.ok, rates.ok), ...outageBand(chart.silence, chart) },
+      { ...rate('acknowledged', colours.ok, rates.ok), ...outageBand(chart.outage, chart) },
       rate('rejected', colours.rejected, rates.rejected),
       rate('indeterminate', colours.unknown, rates.unknown),
       lanesSeries(chart.lanes, toS),

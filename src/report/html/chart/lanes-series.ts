@@ -1,5 +1,5 @@
 import type { CustomSeriesRenderItemAPI, CustomSeriesRenderItemParams } from 'echarts';
-import type { LaneStretch } from './lanes.ts';
+import type { LaneStretch } from '../../../model/lane.ts';
 import { colours, laneHeight, letterWidth } from './style.ts';
 
 /**

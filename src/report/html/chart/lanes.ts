@@ -1,24 +1,7 @@
 import type { Span } from '../../../model/duration.ts';
 import type { RunEvent } from '../../../model/event.ts';
+import type { LaneState, LaneStretch } from '../../../model/lane.ts';
 import type { NodeView } from '../../../model/view.ts';
-
-/** The role and address of one server, or the state of a probe or check, during a period; times are µs since run start. */
-export interface LaneStretch {
-  readonly lane: string;
-  readonly fromUs: number;
-  readonly toUs: number;
-  readonly state: LaneState | ProbeState | 'holds' | 'violated' | 'held';
-  /** The `IP:PORT` at which it was asked; empty for a probe or check. */
-  readonly address: string;
-  /** Shown in place of the state and the address. */
-  readonly caption?: string;
-}
-
-export type ProbeState = 'succeeds' | 'fails' | 'hangs' | 'untried';
-
-/** `suspects` is a Sentinel that believes a master to be down. */
-type LaneState =
-  'master' | 'replica' | 'sentinel' | 'suspects' | 'loading' | 'refused' | 'unreachable' | 'gone';
 
 /**
  * The role and address of every server over time, as each reported it to the observer. There is one

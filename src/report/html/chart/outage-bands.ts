@@ -1,7 +1,6 @@
+import type { FaultCourse } from '../../../checker/course/course.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { type FaultTimeline, silentFromMs } from '../../../model/fault.ts';
-import type { ShownOutage } from '../longest-outage.ts';
-import type { Failures } from './failure-lanes.ts';
 import { type Frame, ink, letterWidth } from './style.ts';
 
 /** One edge of an area that ECharts fills. */
@@ -11,7 +10,7 @@ type Band = { name?: string; xAxis: number; itemStyle?: { color: string } };
 interface OutageSpan {
   readonly timeline: FaultTimeline;
   readonly frame: Frame;
-  readonly failures: Failures;
+  readonly failures: FaultCourse['failures'];
   readonly fromS: number;
   readonly toS: number;
 }
@@ -57,7 +56,10 @@ export function bandsOf(span: OutageSpan) {
   };
 }
 
-function withFailures(stages: readonly Stage[], { checks, lasting }: Failures): readonly Stage[] {
+function withFailures(
+  stages: readonly Stage[],
+  { checks, lasting }: FaultCourse['failures'],
+): readonly Stage[] {
   const last = stages.at(-1);
   if (!last || checks.length === 0) return stages;
   const failed = `the run failed ${checks[0]}`;
@@ -76,7 +78,7 @@ function fits(text: string, lengthS: number, { frame, fromS, toS }: OutageSpan):
 }
 
 /** The band of a key's write outage. */
-export function outageBand(silence: ShownOutage | null, span: OutageSpan) {
+export function outageBand(silence: FaultCourse['outage'], span: OutageSpan) {
   const { fromS, toS } = span;
   if (silence === null) return {};
   const { key, fromUs, toUs, hasLostWrites } = silence;

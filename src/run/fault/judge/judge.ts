@@ -1,12 +1,17 @@
 /** Judges the evidence so far in a worker thread, so that neither watching nor the load pauses. */
 
 import { join } from 'node:path';
+import {
+  answerOf,
+  needsHistory,
+  type Question,
+  type Questions,
+} from '../../../checker/questions.ts';
 import { describeError } from '../../../model/errors.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import { startAnsweringThread } from '../../../platform/answering-thread.ts';
 import type { RunContext } from '../../context.ts';
 import { topologyNow } from '../../setup/start/detect-topology.ts';
-import { answerOf, needsHistory, type Question, type Questions } from './questions.ts';
 
 export interface JudgingContext
   extends Pick<RunContext, 'plan' | 'recorder' | 'history' | 'signal'> {

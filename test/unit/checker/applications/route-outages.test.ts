@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { routeLanesOf } from '../../../../src/checker/course/route-lanes.ts';
 import { indexEvidence } from '../../../../src/checker/index-evidence.ts';
 import { clientOutageAnswer } from '../../../../src/report/answers/route-answers.ts';
-import { routeLanesOf } from '../../../../src/report/html/chart/route-lanes.ts';
 import { routeTable } from '../../../../src/report/tables/route-table.ts';
 import { pendingClients } from '../../../../src/run/routes/time-routes.ts';
 import { reportOf } from '../../action/report.ts';

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { survivingGaps } from '../../../../src/checker/availability/outage/surviving-gaps.ts';
+import { longestOutage } from '../../../../src/checker/course/longest-outage.ts';
 import { evaluate, joinEvidence } from '../../../../src/checker/evaluate.ts';
 import { isAcknowledged } from '../../../../src/checker/history.ts';
 import type { Report } from '../../../../src/model/report.ts';
 import { answers } from '../../../../src/report/answers/answers.ts';
 import { rtoOf } from '../../../../src/report/answers/rto.ts';
 import { compareReports } from '../../../../src/report/compare/compare.ts';
-import { longestOutage } from '../../../../src/report/html/longest-outage.ts';
 import { mergeReports } from '../../../../src/report/merge/merge.ts';
 import { mergedMarkdown } from '../../../../src/report/merge/merged-markdown.ts';
 import { failoverLines } from '../../../../src/report/text/statistics-lines.ts';

@@ -1,5 +1,6 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, test } from 'vitest';
+import { probeLanesOf } from '../../../../src/checker/course/probe-lanes.ts';
 import { evaluate, joinEvidence } from '../../../../src/checker/evaluate.ts';
 import { reportJsonSchema } from '../../../../src/model/schema/report.ts';
 import { headline } from '../../../../src/report/answers/headline.ts';
@@ -7,7 +8,6 @@ import { buildReport } from '../../../../src/report/build.ts';
 import { runComment } from '../../../../src/report/comment.ts';
 import { compareReports } from '../../../../src/report/compare/compare.ts';
 import { sideBySide } from '../../../../src/report/compare/side-by-side.ts';
-import { probeLanesOf } from '../../../../src/report/html/chart/probe-lanes.ts';
 import { htmlPage } from '../../../../src/report/html/page.ts';
 import { junitXml } from '../../../../src/report/junit-xml.ts';
 import { mergeReports } from '../../../../src/report/merge/merge.ts';

@@ -2,6 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { evaluate } from '../../../../../src/checker/evaluate.ts';
 import { historyOf } from '../../../../../src/checker/history.ts';
 import { worldAt } from '../../../../../src/checker/run-index.ts';
+import {
+  acknowledgedSince,
+  tallyAcknowledged,
+} from '../../../../../src/model/acknowledged-tally.ts';
 import type { EventBody, RunEvent } from '../../../../../src/model/event.ts';
 import type { TopologyContext } from '../../../../../src/run/context.ts';
 import {
@@ -10,10 +14,6 @@ import {
   extendObservation,
   extendWindow,
 } from '../../../../../src/run/fault/recovery/extend-observation.ts';
-import {
-  acknowledgedSince,
-  tallyAcknowledged,
-} from '../../../../../src/run/load/acknowledged-tally.ts';
 import { topologyOf } from '../../../../../src/topology/catalogue.ts';
 import { check } from '../../../checker/judging.ts';
 import { type ScriptOptions, scriptRun } from '../../../checker/script.ts';

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { indexSoFar } from '../../../../../src/checker/questions.ts';
 import {
   convergenceFindings,
   recoveryOf,
@@ -6,7 +7,6 @@ import {
 import type { RunEvent } from '../../../../../src/model/event.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { TopologyContext } from '../../../../../src/run/context.ts';
-import { indexSoFar } from '../../../../../src/run/fault/judge/questions.ts';
 import { awaitStable } from '../../../../../src/run/fault/recovery/after-handover.ts';
 import { awaitRecovery } from '../../../../../src/run/fault/rollout/await-rollout.ts';
 import type { InjectedFault } from '../../../../../src/run/injected-fault.ts';

@@ -1,4 +1,4 @@
-import type { Operation } from '../../model/operation.ts';
+import type { Operation } from './operation.ts';
 
 /** The numbers of acknowledged requests, by the bucket of time in which they started. */
 export type AcknowledgedCounts = ReadonlyMap<number, number>;

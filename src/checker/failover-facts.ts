@@ -1,15 +1,16 @@
-/** What one side's run shows of its failover. Pure. */
-import { outageMs } from '../../checker/availability/failover-trials.ts';
-import { podUsedUpGrace, usedUpGrace } from '../../checker/availability/graceful-stop.ts';
-import { during, type IndexedFault, ofKind, type RunIndex } from '../../checker/run-index.ts';
-import { recoveryOf } from '../../checker/structure/convergence.ts';
-import { hidesState } from '../../checker/structure/judgement.ts';
-import { reportedPersistence } from '../../model/directives.ts';
-import { defaultFault, type FaultTarget, upgradeFault } from '../../model/fault.ts';
-import { firstAttemptOf } from '../../model/fault-step.ts';
-import type { Report } from '../../model/report.ts';
-import { failoverRuleIds, type SettingFinding } from '../../model/setting-rules.ts';
-import { violationText } from '../../topology/violation-text/violation-text.ts';
+/** What a run shows of its failover, for the comparison of a change with its base. */
+
+import { defaultFault, type FaultTarget, upgradeFault } from '../model/fault.ts';
+import { firstAttemptOf } from '../model/fault-step.ts';
+import type { Report } from '../model/report.ts';
+import { failoverRuleIds, type SettingFinding } from '../model/setting-rules.ts';
+import { violationText } from '../topology/violation-text/violation-text.ts';
+import { outageMs } from './availability/failover-trials.ts';
+import { podUsedUpGrace, usedUpGrace } from './availability/graceful-stop.ts';
+import { during, type IndexedFault, ofKind, type RunIndex } from './run-index.ts';
+import { recoveryOf } from './structure/convergence.ts';
+import { hidesState } from './structure/judgement.ts';
+import { reportedPersistence } from '../model/directives.ts';
 
 /** One master that was told to stop. */
 export interface Stop {

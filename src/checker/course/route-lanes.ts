@@ -1,13 +1,13 @@
+import type { RouteGap } from '../../expectations/route-gaps.ts';
+import { lengthMs, type Span } from '../../model/duration.ts';
+import type { LaneStretch } from '../../model/lane.ts';
 import {
   hangOf,
   type MeasuredRoute,
   measureRoutes,
   timedClients,
-} from '../../../checker/applications/route-outages.ts';
-import type { RunIndex } from '../../../checker/run-index.ts';
-import type { RouteGap } from '../../../expectations/route-gaps.ts';
-import { lengthMs, type Span } from '../../../model/duration.ts';
-import type { LaneStretch } from './lanes.ts';
+} from '../applications/route-outages.ts';
+import type { RunIndex } from '../run-index.ts';
 
 /** The table of routes has the others. */
 const maxRoutes = 4;

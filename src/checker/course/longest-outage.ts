@@ -1,10 +1,6 @@
-import {
-  longestGaps,
-  outageSpan,
-  type WriteGap,
-} from '../../checker/availability/outage/longest-gaps.ts';
-import type { RunIndex } from '../../checker/run-index.ts';
 import type { FaultRecord } from '../../model/fault.ts';
+import { longestGaps, outageSpan, type WriteGap } from '../availability/outage/longest-gaps.ts';
+import type { RunIndex } from '../run-index.ts';
 
 export type ShownOutage = WriteGap & { readonly hasLostWrites?: true };
 

@@ -1,10 +1,10 @@
-import { timelinesOf } from '../../../checker/applications/workloads/timeline.ts';
-import type { IndexedFault, RunIndex } from '../../../checker/run-index.ts';
-import { definiteViolations, hidesState } from '../../../checker/structure/judgement.ts';
-import { runsOf, violationSpans } from '../../../checker/structure/violation-spans.ts';
-import { type CheckId, type Finding, isFailure } from '../../../model/verdict/finding.ts';
-import { violationText } from '../../../topology/violation-text/violation-text.ts';
-import type { LaneStretch } from './lanes.ts';
+import type { LaneStretch } from '../../model/lane.ts';
+import { type CheckId, type Finding, isFailure } from '../../model/verdict/finding.ts';
+import { violationText } from '../../topology/violation-text/violation-text.ts';
+import { timelinesOf } from '../applications/workloads/timeline.ts';
+import type { IndexedFault, RunIndex } from '../run-index.ts';
+import { definiteViolations, hidesState } from '../structure/judgement.ts';
+import { runsOf, violationSpans } from '../structure/violation-spans.ts';
 import { probeLanesOf } from './probe-lanes.ts';
 
 /** What a fault's chart shows of the checks that failed. */

@@ -1,30 +1,32 @@
-import { masterReturn } from '../../../checker/availability/master-return.ts';
-import { takeovers } from '../../../checker/availability/takeovers.ts';
-import { isHandoverOf, momentsOf } from '../../../checker/availability/timeline.ts';
-import { stallWindows } from '../../../checker/data/loss-window.ts';
-import { destroyedShards } from '../../../checker/data/restore.ts';
-import { withClaims } from '../../../checker/expectations.ts';
-import { applyEvidenceSteps } from '../../../checker/guards/evidence-steps.ts';
-import { failingBaseline } from '../../../checker/guards/failing-baseline.ts';
-import { baselineShortfall, observationShortfall } from '../../../checker/guards/shortfall.ts';
-import { type History, historyOf } from '../../../checker/history.ts';
-import { indexEvidence } from '../../../checker/index-evidence.ts';
-import { phaseUs } from '../../../checker/phases.ts';
-import { type Evidence, type RunIndex, worldAt } from '../../../checker/run-index.ts';
-import { convergenceFindings, recoveryOf } from '../../../checker/structure/convergence.ts';
-import { hasMissedDeadline } from '../../../checker/structure/missed-deadline.ts';
-import { hasFailedFault, mayBeUndecided, undecidedFaults } from '../../../checker/undecided.ts';
-import type { RunEvent } from '../../../model/event.ts';
-import { masteredShard } from '../../../model/fault.ts';
-import { areTogether } from '../../../model/fault-step.ts';
-import { isFailure } from '../../../model/verdict/finding.ts';
-import { type AcknowledgedCounts, acknowledgedSince } from '../../load/acknowledged-tally.ts';
+/** Answers the questions that a live run asks about its evidence so far. */
+
+import { type AcknowledgedCounts, acknowledgedSince } from '../model/acknowledged-tally.ts';
+import type { RunEvent } from '../model/event.ts';
+import { masteredShard } from '../model/fault.ts';
+import { areTogether } from '../model/fault-step.ts';
+import { isFailure } from '../model/verdict/finding.ts';
+import { masterReturn } from './availability/master-return.ts';
+import { takeovers } from './availability/takeovers.ts';
+import { isHandoverOf, momentsOf } from './availability/timeline.ts';
+import { stallWindows } from './data/loss-window.ts';
+import { destroyedShards } from './data/restore.ts';
+import { withClaims } from './expectations.ts';
+import { applyEvidenceSteps } from './guards/evidence-steps.ts';
+import { failingBaseline } from './guards/failing-baseline.ts';
+import { baselineShortfall, observationShortfall } from './guards/shortfall.ts';
+import { type History, historyOf } from './history.ts';
+import { indexEvidence } from './index-evidence.ts';
+import { phaseUs } from './phases.ts';
+import { type Evidence, type RunIndex, worldAt } from './run-index.ts';
+import { convergenceFindings, recoveryOf } from './structure/convergence.ts';
+import { hasMissedDeadline } from './structure/missed-deadline.ts';
+import { hasFailedFault, mayBeUndecided, undecidedFaults } from './undecided.ts';
 
 interface EvidenceSoFar extends Evidence {
   readonly nowUs: number;
 }
 
-/** What a run asks the checker while it watches. Arguments and answers must be plain data. */
+/** Arguments and answers must be plain data, because they pass between threads. */
 const questions = {
   mayBeUndecided,
   undecidedFaults,

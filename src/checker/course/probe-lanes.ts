@@ -1,9 +1,9 @@
-import { hasHung } from '../../../checker/applications/probes/outages.ts';
-import { baselineOf, triesOf } from '../../../checker/applications/probes/tries.ts';
-import type { RunIndex } from '../../../checker/run-index.ts';
-import type { ProbeTry } from '../../../model/application/probes/events.ts';
-import type { Span } from '../../../model/duration.ts';
-import type { LaneStretch, ProbeState } from './lanes.ts';
+import type { ProbeTry } from '../../model/application/probes/events.ts';
+import type { Span } from '../../model/duration.ts';
+import type { LaneStretch, ProbeState } from '../../model/lane.ts';
+import { hasHung } from '../applications/probes/outages.ts';
+import { baselineOf, triesOf } from '../applications/probes/tries.ts';
+import type { RunIndex } from '../run-index.ts';
 
 type ProbeEvidence = Pick<RunIndex, 'plan' | 'events' | 'faults'>;
 
