@@ -1,4 +1,4 @@
-import { sortNearlySorted, type Times } from './ascending.ts';
+import { sortNearlySorted, type Times } from '../model/ascending.ts';
 import { type History, outcomeCodes } from './history.ts';
 import type { RunIndex } from './run-index.ts';
 

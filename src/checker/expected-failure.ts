@@ -63,14 +63,6 @@ export function withExpectedFailure(
   return [...others, ownFinding(met, verdict, findings)];
 }
 
-/** Whether the plan expects a failure anywhere. */
-export function wantsFailure({ assert, faults }: Plan): boolean {
-  return (
-    (assert.mustFail ?? []).length > 0 ||
-    stepsOf(faults).some(({ mustFail }) => mustFail.length > 0)
-  );
-}
-
 function wantedOf({ assert, faults }: Plan, injected: readonly string[]): readonly Wanted[] {
   const run = (assert.mustFail ?? []).map((check) => ({ check, faultId: null }));
   const steps = stepsOf(faults);

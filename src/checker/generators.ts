@@ -146,11 +146,6 @@ function tally({ generators, size, startUs, endUs, latencyUs, key, error, errors
   return { tallies, clockErrorUs, stalls };
 }
 
-/** Whether the line stands for a slot of a lost generator, which is no evidence of an error. */
-export function isUnreported(history: History, index: OpIndex): boolean {
-  return history.errors[history.error[index] ?? 0] === notReported;
-}
-
 /** By how much each end of an operation's interval was widened, µs. */
 export function wideningUs({ generators }: History, index: OpIndex): number {
   return generators?.clockErrorUs[index] ?? 0;
@@ -162,11 +157,6 @@ export function wideningUs({ generators }: History, index: OpIndex): number {
  */
 export function clockSlackUs({ generators }: WithGenerators): number {
   return 2 * (generators?.clockErrorUs ?? 0);
-}
-
-/** Where the load enters, for a sentence. Generator pods use no LoadBalancer. */
-export function loadEntryText({ generators }: { readonly generators?: object | null }): string {
-  return generators ? 'the app’s Service' : 'the LoadBalancer';
 }
 
 export function lostGenerators({ generators }: WithGenerators): readonly Generator[] {

@@ -1,5 +1,4 @@
-import { type Operation, type Outcome, outcomes } from '../model/operation.ts';
-import { ascendingOrder } from './ascending.ts';
+import { ascendingOrder } from '../model/ascending.ts';
 import {
   type Column,
   doubled,
@@ -8,7 +7,8 @@ import {
   type NumberColumn,
   narrowed,
   widened,
-} from './columns.ts';
+} from '../model/columns.ts';
+import { notReported, type Operation, type Outcome, outcomes } from '../model/operation.ts';
 import { collectOpIds, type OpIds } from './op-ids.ts';
 
 /** The position of an operation in its history, which is sorted by start. */
@@ -262,6 +262,11 @@ function internedNames<T extends string | null>() {
 
 export function isAcknowledged(history: History, index: OpIndex): boolean {
   return history.outcome[index] === outcomeCodes.ok;
+}
+
+/** Whether the line stands for a slot of a lost generator, which is no evidence of an error. */
+export function isUnreported(history: History, index: OpIndex): boolean {
+  return history.errors[history.error[index] ?? 0] === notReported;
 }
 
 /** One operation for people: `a1f (12.345-12.350 s) got 17`. */

@@ -1,11 +1,10 @@
 import type { ClientFaultResult, OperationTotals } from '../model/report.ts';
+import type { WorkloadName } from '../model/schema/workloads.ts';
 import type { CheckId, Finding } from '../model/verdict/finding.ts';
 import type { KeyAccount } from './counter/accounting.ts';
 import type { LossWindow } from './data/loss-window.ts';
 import type { OpIndex } from './history.ts';
 import type { IndexedFault, RunIndex } from './run-index.ts';
-
-export type WorkloadName = 'ledger-counter' | 'http-counter' | 'queue' | 'bullmq';
 
 /** The pure half of a load: how its history is judged. The live half is workload/driver.ts. */
 export interface LoadChecker {

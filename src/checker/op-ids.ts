@@ -1,8 +1,6 @@
-import { ascendingOrder } from './ascending.ts';
-import { doubled, free, inOrder, type NumberColumn, widened } from './columns.ts';
-
-/** The most digits of an id's number, which is written in base 36. */
-export const maxIdDigits = 8;
+import { ascendingOrder } from '../model/ascending.ts';
+import { doubled, free, inOrder, type NumberColumn, widened } from '../model/columns.ts';
+import { idDigit, maxIdDigits } from '../model/operation.ts';
 
 /**
  * The operation ids of a history. The load's ids are one prefix that ends with a colon and a number,
@@ -87,12 +85,6 @@ export function collectOpIds(expected: number): OpIdCollector {
       };
     },
   };
-}
-
-/** The value of a character as a digit of base 36; -1 when it is none. */
-export function idDigit(code: number): number {
-  if (code >= 0x30 && code <= 0x39) return code - 0x30;
-  return code >= 0x61 && code <= 0x7a ? code - 0x61 + 10 : -1;
 }
 
 /** The number that `toString(36)` writes as the rest of the id; -1 when there is none. */

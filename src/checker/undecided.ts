@@ -1,7 +1,7 @@
 import { hostStalls, stalledUs } from '../expectations/host-stall.ts';
 import { traitsOf } from '../fault/catalogue.ts';
 import type { RunEvent } from '../model/event.ts';
-import { firstAttemptOf, numberOf } from '../model/fault-step.ts';
+import { firstAttemptOf, numberOf, wantsFailure } from '../model/fault-step.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import { type Finding, isFailure } from '../model/verdict/finding.ts';
 import type { UndecidedFault } from '../model/verdict/undecided-fault.ts';
@@ -9,7 +9,6 @@ import { topologyOf } from '../topology/catalogue.ts';
 import { finalStates } from './applications/judge-applications.ts';
 import { isOk, triesOf } from './applications/probes/tries.ts';
 import { type FaultAccount, faultAccounts } from './availability/fault-account.ts';
-import { wantsFailure } from './expected-failure.ts';
 import { liveFindings } from './families.ts';
 import { indexEvidence } from './index-evidence.ts';
 import { phaseUs } from './phases.ts';

@@ -1,3 +1,4 @@
+import type { Span } from '../model/duration.ts';
 import type { GeneratorEvent, HostEvent } from '../model/event/harness.ts';
 import type { PollCoverageEvent } from '../model/event/servers.ts';
 import type { RunEvent } from '../model/event.ts';
@@ -13,6 +14,9 @@ export interface HostStall {
   /** The share of the period that was lost; 1 means all of it. */
   readonly share: number;
 }
+
+/** If the host stalled for a fifth of a period, that explains what was slow in it. */
+export const slowShare = 0.2;
 
 /** A sample counts as fully stalled when the load generator or our event loop lagged more, ms. */
 export const maxLagMs = 250;
@@ -218,4 +222,11 @@ export function mergeStalls(spans: readonly HostStall[]): readonly HostStall[] {
     } else result.push({ fromUs, toUs, share });
   }
   return result;
+}
+
+/** A host that stalled for more than this share of a watch may have caused the failures. */
+const maxStalledShare = 0.5;
+
+export function isMostlyStalled(lostUs: number, { fromUs, toUs }: Span): boolean {
+  return lostUs / (toUs - fromUs) > maxStalledShare;
 }

@@ -3,6 +3,12 @@ import type { Prediction } from '../model/fault.ts';
 /** Added to the upper end of the prediction when the plan names no budget, ms. */
 export const budgetSlackMs = 3000;
 
+/**
+ * An app may wait longer each time before it reconnects, but not this long without a single served
+ * request, ms.
+ */
+export const servedAgainMs = 15_000;
+
 /** Caps the victim's downtime under a large outage budget, ms. */
 const maxDowntimeMs = 60_000;
 

@@ -1,5 +1,11 @@
 import type { DoseTraits } from '../model/dose.ts';
-import type { FaultClass, FaultName, FaultTarget, Prediction } from '../model/fault.ts';
+import type {
+  FaultClass,
+  FaultName,
+  FaultRecord,
+  FaultTarget,
+  Prediction,
+} from '../model/fault.ts';
 import { stepsOf } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
 import { type BatteryEntry, battery } from '../model/suite.ts';
@@ -137,6 +143,17 @@ export function promotionAfter(
 export function dependsOnPlacement(name: FaultName): boolean {
   const fault = findFault(name);
   return fault.takesNode === true && fault.class !== 'all';
+}
+
+/** Every Kubernetes delete begins with SIGTERM. */
+export function isGraceful({ name }: Pick<FaultRecord, 'name'>): boolean {
+  const { ends, losses, harmless } = traitsOf({ name });
+  return ends === 'exit' && losses === 'none' && !harmless;
+}
+
+export function isAbrupt(name: FaultRecord['name']): boolean {
+  const { losses } = traitsOf({ name });
+  return losses === 'sudden-death' || losses === 'power' || losses === 'unsynced';
 }
 
 export const faultTable: readonly [FaultName, string][] = faults.map(({ name, summary }) => [

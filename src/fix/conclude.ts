@@ -1,7 +1,7 @@
 /** Turns the patch and its evidence into the result. */
-import { noFix } from '../checker/fixes/gate.ts';
 import type { LintResult } from '../lint/result.ts';
 import { standInsOf } from '../model/report.ts';
+import { noFix } from '../model/verdict/fix.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import { cureId } from '../patch/build.ts';
 import type { MadeChange } from '../patch/ports.ts';

@@ -1,10 +1,10 @@
 /** Runs the plan, patches what it finds, and runs again. */
 
-import { moreFaultsAdvice } from '../checker/flag-advice.ts';
 import { settingProposals } from '../lint/proposals.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
 import { lossRuleIds } from '../model/setting-rules.ts';
+import { moreFaultsAdvice } from '../model/text/flag-advice.ts';
 import { runProposals } from '../patch/run-proposals.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import { factsOfServers } from '../source/server-facts.ts';

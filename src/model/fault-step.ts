@@ -183,3 +183,11 @@ export function aimedRole({ target }: FaultStep, aims: Aims = 'master'): AimedRo
   if (aims === 'master' || aims === 'replica') return aims;
   return target === null ? 'master' : roleOf(target);
 }
+
+/** Whether the plan expects a failure anywhere. */
+export function wantsFailure({ assert, faults }: Plan): boolean {
+  return (
+    (assert.mustFail ?? []).length > 0 ||
+    stepsOf(faults).some(({ mustFail }) => mustFail.length > 0)
+  );
+}

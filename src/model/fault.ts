@@ -44,6 +44,16 @@ export function masteredShards(targets: readonly FaultTarget[]): readonly string
   return targets.flatMap((target) => masteredShard(target) ?? []);
 }
 
+/** Whether two faults hit the same roles, and the masters of the same shards. The pods may differ. */
+export function haveSameRoles(one: readonly FaultTarget[], other: readonly FaultTarget[]): boolean {
+  const rolesOf = (targets: readonly FaultTarget[]): string =>
+    targets
+      .map((target) => `${target.role} ${masteredShard(target)}`)
+      .sort()
+      .join();
+  return rolesOf(one) === rolesOf(other);
+}
+
 /** The target's role in the set-up, for people: `master of 0-5460`, `replica`. */
 export function targetRoleText(target: FaultTarget): string {
   if (target.role === 'proxy') return 'proxy';

@@ -40,6 +40,15 @@ export interface Operation {
 /** The highest `generator` that a history can hold. */
 export const maxGeneratorIndex = 65_535;
 
+/** The most digits of an id's number, which is written in base 36. */
+export const maxIdDigits = 8;
+
+/** The value of a character as a digit of base 36; -1 when it is none. */
+export function idDigit(code: number): number {
+  if (code >= 0x30 && code <= 0x39) return code - 0x30;
+  return code >= 0x61 && code <= 0x7a ? code - 0x61 + 10 : -1;
+}
+
 /** The name under which a run with this plan stores a history. */
 export function historyFile(
   plan: { readonly compress?: boolean },
@@ -66,4 +75,9 @@ export const notHeard = 'not-heard';
 /** Whether the error is a timeout, as opposed to a refusal or a broken connection. */
 export function isTimeout(error: string): boolean {
   return /time-?d?out/i.test(error);
+}
+
+/** Where the load enters, for a sentence. Generator pods use no LoadBalancer. */
+export function loadEntryText({ generators }: { readonly generators?: object | null }): string {
+  return generators ? 'the app’s Service' : 'the LoadBalancer';
 }

@@ -1,7 +1,7 @@
 import { unknownCause } from '../checker/causes/catalogue.ts';
 import { reasonsOf } from '../checker/compose.ts';
-import { busyHostAdvice } from '../checker/flag-advice.ts';
 import type { Report } from '../model/report.ts';
+import { busyHostAdvice } from '../model/text/flag-advice.ts';
 import { type Finding, isGuess } from '../model/verdict/finding.ts';
 import { subjectText } from '../model/verdict/subject.ts';
 import { equalityKey, furtherSubjects } from './equal-findings.ts';

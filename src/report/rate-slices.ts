@@ -1,5 +1,4 @@
-import { isUnreported } from '../checker/generators.ts';
-import { type History, outcomeCodes } from '../checker/history.ts';
+import { type History, isUnreported, outcomeCodes } from '../checker/history.ts';
 import type { Span } from '../model/duration.ts';
 
 /** How many requests ended in each slice of a period, by outcome. */

@@ -1,7 +1,7 @@
-import { loadEntryText } from '../checker/generators.ts';
 import { formatMs } from '../model/duration.ts';
 import type { FaultRecord } from '../model/fault.ts';
 import { silentFromMs, targetRoleText } from '../model/fault.ts';
+import { loadEntryText } from '../model/operation.ts';
 import type { Report } from '../model/report.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import { answers, answerText } from './answers/answers.ts';

@@ -1,6 +1,5 @@
 import { type OperationRows, rowFields, rowLength } from '../checker/history.ts';
-import { idDigit, maxIdDigits } from '../checker/op-ids.ts';
-import { maxGeneratorIndex, outcomes } from '../model/operation.ts';
+import { idDigit, maxGeneratorIndex, maxIdDigits, outcomes } from '../model/operation.ts';
 
 /**
  * The fast path for the history: reads lines that are exactly as a run writes them, straight from

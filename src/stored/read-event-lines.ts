@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { doubled } from '../checker/columns.ts';
 import {
   type EventLines,
   type LineFlaw,
@@ -16,6 +15,7 @@ import {
   type LineRecord,
   type StoredLine,
 } from '../model/application/event-lines/records.ts';
+import { doubled } from '../model/columns.ts';
 import { describeError } from '../model/errors.ts';
 import { chunksOf } from '../platform/files.ts';
 import { openLines } from '../platform/ndjson/reader.ts';

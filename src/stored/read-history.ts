@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
-import { free } from '../checker/columns.ts';
 import { buildHistory, type History } from '../checker/history.ts';
+import { free } from '../model/columns.ts';
 import { InfrastructureError } from '../model/errors.ts';
 import { maxGeneratorIndex, type Operation, outcomes } from '../model/operation.ts';
 import { chunkBytes, readChunk } from '../platform/files.ts';

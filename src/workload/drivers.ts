@@ -1,4 +1,4 @@
-import type { WorkloadName } from '../checker/load-analysis.ts';
+import type { WorkloadName } from '../model/schema/workloads.ts';
 import type { Driver } from './driver.ts';
 import { openHttpCounter } from './http-counter/driver.ts';
 import { openLedgerCounter } from './ledger-counter/driver.ts';

@@ -320,7 +320,6 @@ test('no code parses a message: causes match on symptoms', () => {
     'checker/data/one-owner.ts',
     'checker/data/stalled-read.ts',
     'checker/diagnostics/server-log.ts',
-    'checker/structure/start/start-symptoms.ts',
   ]);
 });
 

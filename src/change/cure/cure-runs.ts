@@ -1,7 +1,6 @@
 /** The runs of `fix --base`: the base, a fresh install with the edits, and their rollout. */
 
 import { join, resolve } from 'node:path';
-import { moreFaultsAdvice } from '../../checker/flag-advice.ts';
 import { avoidingOldPods } from '../../fix/old-pods.ts';
 import { reviewRace } from '../../fix/race.ts';
 import { type RolloutReview, reviewFailedRollout } from '../../fix/rollout.ts';
@@ -9,6 +8,7 @@ import { regressionRule, safeguardRule } from '../../lint/rules/upgrade.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
+import { moreFaultsAdvice } from '../../model/text/flag-advice.ts';
 import { briefFile, hasBrief } from '../../report/brief.ts';
 import { afterDecided } from '../../report/decided.ts';
 import { withStalledHost } from '../../report/text/host-text.ts';

@@ -9,12 +9,12 @@ import {
   unjudgedRoutes,
   warningsOfInstall,
 } from '../../checker/compare-routes.ts';
-import { shortened } from '../../checker/evidence.ts';
 import { ignoreLine, reasonPlaceholder } from '../../kube/ignore-annotation.ts';
 import { ImageGoneError, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { Plan } from '../../model/plan.ts';
 import { keepingConfinement } from '../../model/provider-traits.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import { routeTable } from '../../report/tables/route-table.ts';
 import { sectionLines } from '../../report/tables/section-lines.ts';

@@ -1,13 +1,12 @@
 import { applicationGraceMs } from '../../expectations/application-budget.ts';
 import { recoveredWithinMs } from '../../expectations/green-within.ts';
-import { mergeStalls, stalledUs } from '../../expectations/host-stall.ts';
+import { isMostlyStalled, mergeStalls, stalledUs } from '../../expectations/host-stall.ts';
 import { transferMs } from '../../expectations/transfer.ts';
 import { formatMs, lengthMs, type Span } from '../../model/duration.ts';
 import type { FirstStepEvent } from '../../model/event/fault.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { shortened } from '../evidence.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
-import { isMostlyStalled } from '../structure/first-step.ts';
 import { clientOutages } from '../structure/first-step-clients.ts';
 import { runsOf, type ViolationSpan } from '../structure/violation-spans.ts';
 import { timelinesOf } from './workloads/timeline.ts';

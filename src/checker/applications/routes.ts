@@ -17,10 +17,10 @@ import {
 import { workloadNameOf } from '../../model/application/workload.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { CheckExemption } from '../../model/verdict/exemption.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { WorldState } from '../../topology/state.ts';
-import { shortened } from '../evidence.ts';
 import { during, ofKind } from '../run-index.ts';
 import type { ApplicationEvidence } from './judge-applications.ts';
 import { lateRoutes } from './late-routes.ts';

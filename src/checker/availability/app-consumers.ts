@@ -13,10 +13,10 @@ import {
 import { formatMs, type Span } from '../../model/duration.ts';
 import type { ConsumerSample } from '../../model/event/consumers.ts';
 import { stepOfFault } from '../../model/fault-step.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { CheckExemption } from '../../model/verdict/exemption.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { FinalState, Subject } from '../../model/verdict/subject.ts';
-import { shortened } from '../evidence.ts';
 import { stalledDuring } from '../guards/host-stalls.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { scaledDownClients } from './scaled-down.ts';

@@ -1,10 +1,11 @@
 /** Whether the candidate of an election had enough living voters to win it. */
+
+import { electionTimeoutMs } from '../../expectations/lost-elections.ts';
 import { momentText } from '../../model/duration.ts';
 import { majorityOf, votesNeeded } from '../../model/server-facts.ts';
 import type { NodeView } from '../../model/view.ts';
 import { advance, podUidOf, type WorldState } from '../../topology/state.ts';
 import { during, type IndexedFault, type RunIndex } from '../run-index.ts';
-import { electionTimeoutMs } from './lost-elections.ts';
 
 export type ElectionRun = Pick<RunIndex, 'events' | 'topology' | 'timing'>;
 export type ElectionFault = Pick<IndexedFault, 'before' | 'beginUs' | 'endUs' | 'targets'>;

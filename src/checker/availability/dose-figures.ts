@@ -1,8 +1,7 @@
 import { findFault } from '../../fault/catalogue.ts';
+import { firstFrom } from '../../model/ascending.ts';
 import type { FaultRecord } from '../../model/fault.ts';
-import { firstFrom } from '../ascending.ts';
-import { isUnreported } from '../generators.ts';
-import { type History, isAcknowledged } from '../history.ts';
+import { type History, isAcknowledged, isUnreported } from '../history.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 import { latenciesOf } from './latencies.ts';
 

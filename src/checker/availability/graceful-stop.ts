@@ -1,10 +1,9 @@
 /** How a pod stopped that was told to: whether it used up its grace period, or missed its handover. */
-import { traitsOf } from '../../fault/catalogue.ts';
+import { isGraceful, traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
 import { podUidOf } from '../../topology/state.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
-import { isGraceful } from './stop-modes.ts';
 import { momentsOf } from './timeline.ts';
 
 /** The deletion is seen up to a poll late, and the kubelet counts in whole seconds. */

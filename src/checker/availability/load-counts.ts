@@ -1,7 +1,6 @@
+import { firstFrom } from '../../model/ascending.ts';
 import { masteredShards } from '../../model/fault.ts';
-import { firstFrom } from '../ascending.ts';
-import { isUnreported } from '../generators.ts';
-import { outcomeCodes } from '../history.ts';
+import { isUnreported, outcomeCodes } from '../history.ts';
 import type { IndexedFault, RunIndex } from '../run-index.ts';
 import type { Recovery } from '../structure/convergence.ts';
 

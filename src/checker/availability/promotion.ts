@@ -4,10 +4,10 @@ import { promotionAfter, traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import type { FaultTarget, Prediction } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Doubt, Finding } from '../../model/verdict/finding.ts';
 import type { NodeView } from '../../model/view.ts';
 import { successorOf } from '../../topology/successor.ts';
-import { shortened } from '../evidence.ts';
 import { doubtOfMissing } from '../guards/doubt.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import {

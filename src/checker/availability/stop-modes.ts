@@ -1,4 +1,4 @@
-import { traitsOf } from '../../fault/catalogue.ts';
+import { isAbrupt, isGraceful } from '../../fault/catalogue.ts';
 import type { FaultRecord } from '../../model/fault.ts';
 import type { Silence, StopModeComparison } from '../../model/report.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
@@ -29,17 +29,6 @@ export function compareStopModes(
   const moreMs = (graceful.beforeMs ?? 0) - (abrupt.beforeMs ?? 0);
   const longer = hooks.length > 0 && moreMs > noticeableMs;
   return { graceful, abrupt, hooks, hookMs: longer ? moreMs : null };
-}
-
-/** Every Kubernetes delete begins with SIGTERM. */
-export function isGraceful({ name }: Pick<FaultRecord, 'name'>): boolean {
-  const { ends, losses, harmless } = traitsOf({ name });
-  return ends === 'exit' && losses === 'none' && !harmless;
-}
-
-export function isAbrupt(name: FaultRecord['name']): boolean {
-  const { losses } = traitsOf({ name });
-  return losses === 'sudden-death' || losses === 'power' || losses === 'unsynced';
 }
 
 function silenceOf(faults: readonly FaultRecord[]): Silence | null {

@@ -1,4 +1,4 @@
-import { traitsOf } from '../../fault/catalogue.ts';
+import { isGraceful, traitsOf } from '../../fault/catalogue.ts';
 import type { Span } from '../../model/duration.ts';
 import type { FaultTarget, FaultTimeline } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
@@ -9,7 +9,6 @@ import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.t
 import type { ViolationSpan } from '../structure/violation-spans.ts';
 import { eachGap } from './outage/gaps.ts';
 import { endpointFollows, podReady, redundant } from './recovery-moments.ts';
-import { isGraceful } from './stop-modes.ts';
 
 /**
  * The moments of one fault, µs since run start; null for those that did not happen or were not

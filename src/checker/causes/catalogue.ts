@@ -1,10 +1,10 @@
 import type { Diagnostic, Finding } from '../../model/verdict/finding.ts';
-import type { Fix } from '../../model/verdict/fix.ts';
+import { type Fix, noFix } from '../../model/verdict/fix.ts';
 import { applicationChecks } from '../../model/verdict/subject.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
 import { repeatedErrorText } from '../diagnostics/repeated-errors.ts';
 import { fixOf, variantOf, withHardened } from '../fixes/fix.ts';
-import { isNoFix, noFix } from '../fixes/gate.ts';
+import { isNoFix } from '../fixes/gate.ts';
 import { type Cause, symptomsOfKind } from './cause.ts';
 import { peerCertificateRefused, replayDenied } from './changed-defaults.ts';
 import type { CauseContext } from './context.ts';

@@ -1,8 +1,8 @@
 import { stalledUs } from '../../expectations/host-stall.ts';
+import { firstFrom } from '../../model/ascending.ts';
 import { formatMs, lengthMs, type Span } from '../../model/duration.ts';
 import type { ClientFaultResult } from '../../model/report.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { firstFrom } from '../ascending.ts';
 import { type FaultAccount, faultOutage } from '../availability/fault-account.ts';
 import { rescuedByHealing } from '../availability/full-disk.ts';
 import { budgetOf } from '../availability/outage/budget.ts';

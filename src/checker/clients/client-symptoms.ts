@@ -1,3 +1,4 @@
+import { firstFrom } from '../../model/ascending.ts';
 import { clientLibraries, tunedOptions } from '../../model/client/catalogue.ts';
 import {
   type ClientMode,
@@ -13,7 +14,6 @@ import { isTimeout, notHeard, notSent } from '../../model/operation.ts';
 import type { ClientResult, ClientSymptom } from '../../model/report.ts';
 import { escapeControls } from '../../model/text/printable.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { firstFrom } from '../ascending.ts';
 import { victimKeys } from '../availability/outage/victim-downtime.ts';
 import type { History, OpIndex } from '../history.ts';
 import { during, ofKind, type RunIndex } from '../run-index.ts';

@@ -1,7 +1,8 @@
 /** The counter's values on both sides of a fault, which show a reader whether the count went on. */
+
+import { firstFrom } from '../../model/ascending.ts';
 import { type FaultRecord, masteredShard } from '../../model/fault.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
-import { firstFrom } from '../ascending.ts';
 import { acknowledgedBy } from '../data/loss-window.ts';
 import { isAcknowledged, type OpIndex } from '../history.ts';
 import type { RunIndex } from '../run-index.ts';

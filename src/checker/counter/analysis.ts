@@ -1,6 +1,6 @@
+import { firstFrom } from '../../model/ascending.ts';
 import type { OperationTotals } from '../../model/report.ts';
 import type { CheckId, Finding } from '../../model/verdict/finding.ts';
-import { firstFrom } from '../ascending.ts';
 import { latenciesOf } from '../availability/latencies.ts';
 import { longestOutageMs } from '../availability/outage/longest-gaps.ts';
 import { cacheOf } from '../data/evictions.ts';

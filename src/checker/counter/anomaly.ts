@@ -1,6 +1,6 @@
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Contradiction, Finding } from '../../model/verdict/finding.ts';
 import type { CounterSymptom, Symptom } from '../../model/verdict/symptom.ts';
-import { shortened } from '../evidence.ts';
 import type { RunIndex } from '../run-index.ts';
 import { mostSevere } from '../structure/storage.ts';
 import { unanswered } from './unread.ts';

@@ -1,7 +1,7 @@
 import { allOf, isOrAre, quantity, wasOrWere } from '../../model/text/quantity.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Contradiction, Finding } from '../../model/verdict/finding.ts';
 import { acknowledgedBy } from '../data/loss-window.ts';
-import { shortened } from '../evidence.ts';
 import { spansWithin } from '../guards/coverage.ts';
 import { impossibleTimes } from '../guards/whole-history.ts';
 import { describe } from '../history.ts';

@@ -1,5 +1,5 @@
+import { doubled } from '../../model/columns.ts';
 import type { LedgerEvent } from '../../model/event/counter.ts';
-import { doubled } from '../columns.ts';
 import type { History } from '../history.ts';
 
 /**

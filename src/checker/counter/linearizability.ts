@@ -1,6 +1,6 @@
 import { quantity } from '../../model/text/quantity.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Contradiction, Finding } from '../../model/verdict/finding.ts';
-import { shortened } from '../evidence.ts';
 import { impossibleTimes } from '../guards/whole-history.ts';
 import type { RunIndex } from '../run-index.ts';
 import type { KeyAccount } from './accounting.ts';

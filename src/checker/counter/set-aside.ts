@@ -1,8 +1,9 @@
+import { howToAllow } from '../../model/text/flag-advice.ts';
 import { quantity, wasOrWere } from '../../model/text/quantity.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { allowsAnyLoss, howToAllow } from '../data/allowed-loss.ts';
+import { allowsAnyLoss } from '../data/allowed-loss.ts';
 import { cacheOf } from '../data/evictions.ts';
-import { shortened } from '../evidence.ts';
 import { isAcknowledged } from '../history.ts';
 import type { RunIndex } from '../run-index.ts';
 import type { KeyAccount } from './accounting.ts';

@@ -1,3 +1,4 @@
+import { howToAllow } from '../../model/text/flag-advice.ts';
 import type { Exemption } from '../../model/verdict/exemption.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
@@ -26,9 +27,6 @@ const byBase: AnyLoss = {
 };
 
 type Evidence = Pick<RunIndex, 'plan' | 'events'>;
-
-/** What a finding says when missing data may be no fault of the set-up. */
-export const howToAllow = 'if this data may be lost, as in a cache, add --loss any';
 
 /** The only server of a pull request's base, if its data ends with its pod and the upgrade replaced that. */
 export function replacedOnlyCopy({ plan, events }: Evidence): string | null {

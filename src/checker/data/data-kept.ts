@@ -1,7 +1,7 @@
 import { isOrAre, quantity } from '../../model/text/quantity.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
-import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { mostSevere, storageOf } from '../structure/storage.ts';
 import { agreedText, nodeOf, readText } from './canary-reads.ts';

@@ -1,7 +1,7 @@
 import { quantity } from '../../model/text/quantity.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
-import { shortened } from '../evidence.ts';
 import { loadCheckerOf } from '../loads/catalogue.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { mostSevere } from '../structure/storage.ts';

@@ -2,10 +2,10 @@
 import { isDrill, traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import { acknowledgesAs, masteredShard } from '../../model/fault.ts';
+import { wantsFailure } from '../../model/fault-step.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
-import { wantsFailure } from '../expected-failure.ts';
 import { isAcknowledged } from '../history.ts';
 import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { allowsAnyLoss, anyLossOf } from './allowed-loss.ts';

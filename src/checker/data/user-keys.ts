@@ -1,17 +1,20 @@
-import type { DatabaseSample, KeyspaceEvent, SampleCounts } from '../../model/event/keyspace.ts';
+import {
+  type DatabaseSample,
+  isMostlyGone,
+  type KeyspaceEvent,
+  minSampleKeys,
+  type SampleCounts,
+} from '../../model/event/keyspace.ts';
 import { quantity, wasOrWere } from '../../model/text/quantity.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Exemption } from '../../model/verdict/exemption.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
-import { shortened } from '../evidence.ts';
 import { isClaimed } from '../expectations.ts';
 import type { RunIndex } from '../run-index.ts';
 import { evictedUnseen, evictsAnyKey } from './evictions.ts';
 import { dataExemption, evictedKeys, withExemptions } from './exemptions.ts';
 import { isEvicting, type KeyspaceChange, keyspaceChanges } from './keyspace-changes.ts';
-
-/** A handful of keys, such as locks and the lists of a queue, all come and go in a healthy app. */
-const minSampleKeys = 20;
 
 /**
  * Extends `data-kept` from our canaries to the user's keys. It fails when a master evicted keys
@@ -184,10 +187,6 @@ function goneAtRestart(change: KeyspaceChange): Loss | null {
     text: `${goneText(change)}; no other client wrote since it started`,
     symptom: { kind: 'sample-missing' },
   };
-}
-
-export function isMostlyGone({ read, missing }: SampleCounts): boolean {
-  return read >= minSampleKeys && 2 * missing > read;
 }
 
 /** The sample of a database, in words, if more than half is gone and eviction does not explain it. */

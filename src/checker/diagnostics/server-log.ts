@@ -16,6 +16,7 @@ import {
   inSentinelScript,
   inWorkload,
 } from '../fixes/advice.ts';
+import { configFileFirst } from '../fixes/snippets.ts';
 
 export interface LoggedReason {
   /** What the log says, as the end of a sentence about the server: `refuses the directive x`. */
@@ -27,9 +28,6 @@ export interface LoggedReason {
 
 /** Servers and Sentinels may be in one workload or in two. */
 export const inEitherWorkload = ['server-workload', 'sentinel-workload'] as const;
-
-export const configFileFirst =
-  'Make the configuration file the first argument, before every option';
 
 interface Refused {
   /** What the decisive line names. */

@@ -2,7 +2,7 @@
 
 import type { ServerSettings } from '../../model/event/settings.ts';
 import { allowsNoEviction, type ServerFacts } from '../../model/server-facts.ts';
-import type { Fix } from '../../model/verdict/fix.ts';
+import { type Fix, noFix, type Withheld } from '../../model/verdict/fix.ts';
 import { isBefore } from '../../redis/versions.ts';
 import { directiveName } from '../../remedy/directives.ts';
 import { versionForGoal, versionForSnippet } from '../../remedy/needed-version.ts';
@@ -22,12 +22,6 @@ export interface Candidate extends RunFacts {
   readonly correction: Correction | null;
 }
 
-export interface Withheld {
-  readonly condition: NonNullable<Fix['withheld']>;
-  /** Completes "No fix is known: …". */
-  readonly reason?: string;
-}
-
 /** Null for a fix that may be printed. */
 export function whyWithheld(candidate: Candidate): Withheld | null {
   return (
@@ -43,10 +37,6 @@ export function whyWithheld(candidate: Candidate): Withheld | null {
 export function withheldFix({ rest }: GeneralFix, withheld: Withheld): Fix {
   const { condition, reason } = withheld;
   return condition === 'in-force' && rest ? { summary: `${rest}; ${reason}` } : noFix(withheld);
-}
-
-export function noFix({ condition, reason }: Withheld): Fix {
-  return { summary: `No fix is known${reason ? `: ${reason}` : ''}`, withheld: condition };
 }
 
 export function isNoFix({ withheld }: Fix): boolean {

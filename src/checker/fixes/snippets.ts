@@ -1,4 +1,4 @@
-/** Examples that several fixes share. tailor.ts replaces the names of the example set-up. */
+/** Examples and sentences that several fixes share. tailor.ts replaces the names of the example set-up. */
 import { type Snippet, shell } from '../../model/verdict/fix.ts';
 import { inContainer, inSpecOf } from '../../remedy/forms.ts';
 
@@ -33,3 +33,6 @@ export const commandCounts = shell(
   "redis-cli info commandstats | grep -E '^cmdstat_(flushall|flushdb|del|unlink|set):'",
   "redis-cli info stats | grep -E '^(evicted|expired)_keys'",
 );
+
+export const configFileFirst =
+  'Make the configuration file the first argument, before every option';

@@ -1,18 +1,12 @@
 /** The part of a fix that needs no manifests. patch/written-fix.ts replaces an example by the edits. */
 
 import type { ServerFacts } from '../../model/server-facts.ts';
-import type { Fix } from '../../model/verdict/fix.ts';
+import type { Fix, Withheld } from '../../model/verdict/fix.ts';
 import { summaryOf, withCautions } from '../../remedy/cautions.ts';
 import { dataServerOf, labelMap, sentinelOf } from '../../remedy/forms.ts';
 import { type Correction, namedFirst, type OwnSetup } from '../../remedy/remedy.ts';
 import type { Advice, GeneralFix } from './advice.ts';
-import {
-  differenceBehind,
-  type RunFacts,
-  type Withheld,
-  whyWithheld,
-  withheldFix,
-} from './gate.ts';
+import { differenceBehind, type RunFacts, whyWithheld, withheldFix } from './gate.ts';
 
 /** The fix as the catalogue has it. */
 export function exampleFix({ summary, remedy, snippet }: GeneralFix): Fix {

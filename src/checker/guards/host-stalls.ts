@@ -1,4 +1,10 @@
-import { hostStalls, longestStallUs, stalledUs, tiltsOf } from '../../expectations/host-stall.ts';
+import {
+  hostStalls,
+  longestStallUs,
+  slowShare,
+  stalledUs,
+  tiltsOf,
+} from '../../expectations/host-stall.ts';
 import { formatMs, type Span } from '../../model/duration.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
@@ -26,9 +32,6 @@ export function stalledMs({ stalls }: StallEvidence, fromUs: number, toUs: numbe
 export function stallText(ms: number, period = 'it'): string {
   return `the generator or the host stalled for ${formatMs(ms)} of ${period}; give the machine more CPU`;
 }
-
-/** If the host stalled for a fifth of a period, that explains what was slow in it. */
-export const slowShare = 0.2;
 
 /**
  * Whether the host stalled for so much of a period that this may explain whatever was slow.

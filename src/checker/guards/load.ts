@@ -1,8 +1,8 @@
+import { type LoadNeeds, leastRequests, loadNeeds } from '../../expectations/load-needs.ts';
+import { firstFrom } from '../../model/ascending.ts';
 import { formatMs, momentText } from '../../model/duration.ts';
-import type { Plan } from '../../model/plan.ts';
 import { quantity, wasOrWere } from '../../model/text/quantity.ts';
 import type { Doubt, Finding } from '../../model/verdict/finding.ts';
-import { firstFrom } from '../ascending.ts';
 import { type LoadCounts, loadCounts } from '../availability/load-counts.ts';
 import { failures, refusalIn, requestsIn } from '../availability/outage/failed-requests.ts';
 import { errorsInGap, rankedErrors } from '../availability/outage/gap-errors.ts';
@@ -17,32 +17,8 @@ import { generatorStallTexts } from './generator-stalls.ts';
 import { stalledDuring, stalledMs, stallText } from './host-stalls.ts';
 import { maxBlindMs, observerGuards, silences } from './silence.ts';
 
-/** The acknowledged requests that are enough evidence at the default of 200/s over four keys. */
-const atDefaultRate = { before: 200, duringVictim: 20, after: 200, ratePerKey: 50 } as const;
-/** Fewer requests than this prove nothing, however slow the load. */
-const floor = 10;
 /** Samples are taken every second; the one taken at the drain describes the time before it, µs. */
 const sampleUs = 1_000_000;
-
-/** The least number of requests, scaled with the rate of each key. The run waits for them. */
-interface LoadNeeds {
-  /** Acknowledged requests for each key before the fault. */
-  readonly beforePerKey: number;
-  /** Requests that really started for the victim's keys while it was away. */
-  readonly duringVictim: number;
-  /** Acknowledged requests of all keys after the recovery. */
-  readonly after: number;
-}
-
-export function loadNeeds(plan: Plan, keys: number): LoadNeeds {
-  const scale = plan.load.rate / Math.max(1, keys) / atDefaultRate.ratePerKey;
-  const scaled = (count: number) => Math.max(floor, Math.round(count * scale));
-  return {
-    beforePerKey: scaled(atDefaultRate.before),
-    duringVictim: scaled(atDefaultRate.duringVictim),
-    after: scaled(atDefaultRate.after),
-  };
-}
 
 /**
  * `load-sufficient`: there was enough load, it was on time, and the observer was watching. This
@@ -250,7 +226,7 @@ function doubtAfter(run: RunIndex, fault: IndexedFault, { recoveredUs }: Recover
   const period = { fromUs: recoveredUs ?? fault.endUs, toUs: fault.endUs };
   if (refusalIn(run, fault, period)) return 'ambiguous';
   const requests = requestsIn(run.history, period.fromUs, period.toUs);
-  return failures(requests, () => true) > Math.max(floor, requests.asked / 2)
+  return failures(requests, () => true) > Math.max(leastRequests, requests.asked / 2)
     ? doubtOfFailing(run, period)
     : doubtOfMissing(run, { fromUs: fault.beginUs, toUs: fault.endUs });
 }

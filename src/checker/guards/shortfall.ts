@@ -1,10 +1,10 @@
+import { loadNeeds } from '../../expectations/load-needs.ts';
 import { formatMs } from '../../model/duration.ts';
 import { concurrentFaults, isOwnApp, type RunIndex, worldAt } from '../run-index.ts';
 import { convergenceFindings, recoveryOf, stabilityWindowMs } from '../structure/convergence.ts';
 import { connectionShortfall } from '../structure/plain-clients.ts';
 import { objectionToStart } from '../structure/start/formed.ts';
 import { applyEvidenceSteps } from './evidence-steps.ts';
-import { loadNeeds } from './load.ts';
 import { unpolledBefore } from './unpolled.ts';
 
 /*

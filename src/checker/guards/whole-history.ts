@@ -1,8 +1,8 @@
+import { firstFrom } from '../../model/ascending.ts';
 import { momentText } from '../../model/duration.ts';
 import { quantity } from '../../model/text/quantity.ts';
-import { firstFrom } from '../ascending.ts';
-import { clockSlackUs, isUnreported } from '../generators.ts';
-import type { History } from '../history.ts';
+import { clockSlackUs } from '../generators.ts';
+import { type History, isUnreported } from '../history.ts';
 import { type Generators, ofKind, type RunIndex } from '../run-index.ts';
 import { isNumbered } from './whole-events.ts';
 

@@ -1,4 +1,8 @@
-import type { ServerProfileEvent, TimingEvent } from '../../model/event/profile.ts';
+import {
+  minDataBytes,
+  type ServerProfileEvent,
+  type TimingEvent,
+} from '../../model/event/profile.ts';
 import type { TypeOf } from '../../model/schema/nodes.ts';
 import type { projection } from '../../model/schema/projection.ts';
 import { formatBytes } from '../../model/size.ts';
@@ -7,9 +11,6 @@ import { reportedPersistence } from '../../model/directives.ts';
 
 export type Projection = TypeOf<typeof projection>;
 export type ProjectedRun = Pick<RunIndex, 'plan' | 'events' | 'load'>;
-
-/** Below this much data on a server, fixed costs outweigh the rate. */
-export const minDataBytes = 8 * 2 ** 20;
 
 /** The latest profile of each pod. */
 export function latestProfiles({ events }: Pick<RunIndex, 'events'>): ServerProfileEvent[] {

@@ -1,5 +1,6 @@
 /** For an outage or a failed recovery: what was awaited, and the last thing that each party did. */
 import { withoutPrefix } from '../../expectations/log-lines.ts';
+import { followElections, lostElectionText } from '../../expectations/lost-elections.ts';
 import { formatMs, lengthMs } from '../../model/duration.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { exitsSince } from '../../model/kube/pod.ts';
@@ -8,7 +9,6 @@ import type { NodeView } from '../../model/view.ts';
 import { advance, emptyWorld, type WorldState } from '../../topology/state.ts';
 import { violationText } from '../../topology/violation-text/violation-text.ts';
 import type { FaultAccount } from '../availability/fault-account.ts';
-import { followElections, lostElectionText } from '../availability/lost-elections.ts';
 import { longestGaps } from '../availability/outage/longest-gaps.ts';
 import { namesText } from '../diagnostics/describe.ts';
 import { concurrentFaults, during, ofKind, type RunIndex } from '../run-index.ts';

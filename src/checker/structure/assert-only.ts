@@ -1,7 +1,7 @@
 import { assertOnlyWindowMs } from '../../expectations/observation-windows.ts';
 import { formatMs } from '../../model/duration.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { shortened } from '../evidence.ts';
 import { phaseUs } from '../phases.ts';
 import { isExisting, type RunIndex, worldAt } from '../run-index.ts';
 import type { Judgement } from './judgement.ts';

@@ -1,5 +1,6 @@
 import { isShipped } from '../../model/plan.ts';
 import { quantity } from '../../model/text/quantity.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import {
   livePods,
@@ -8,7 +9,6 @@ import {
   serverName,
   type WorldState,
 } from '../../topology/state.ts';
-import { shortened } from '../evidence.ts';
 import { spanAt } from '../guards/coverage.ts';
 import {
   concurrentFaults,

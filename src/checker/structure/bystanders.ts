@@ -1,10 +1,10 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { PodState } from '../../model/kube/pod.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Risk } from '../../model/verdict/warning.ts';
 import { livePods, liveServerPods } from '../../topology/state.ts';
-import { shortened } from '../evidence.ts';
 import { processStalls, stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
 import { lostPower } from '../lost-power.ts';
 import {

@@ -1,7 +1,7 @@
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { barredMasters, type Candidates, promotionCandidates } from '../../redis/promotion-bars.ts';
 import { answersIn } from '../../topology/state.ts';
-import { shortened } from '../evidence.ts';
 import { type RunIndex, worldAt } from '../run-index.ts';
 
 /**

@@ -1,7 +1,7 @@
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import type { Symptom } from '../../model/verdict/symptom.ts';
 import type { Risk } from '../../model/verdict/warning.ts';
-import { shortened } from '../evidence.ts';
 
 /** What the results at one address add to a check. */
 export interface EndpointResult extends Pick<Finding, 'doubt'> {

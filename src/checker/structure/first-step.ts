@@ -1,8 +1,7 @@
-import { hostStalls, stalledUs } from '../../expectations/host-stall.ts';
-import type { Span } from '../../model/duration.ts';
+import { hostStalls, isMostlyStalled, stalledUs } from '../../expectations/host-stall.ts';
 import type { FirstStepEvent } from '../../model/event/fault.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { shortened } from '../evidence.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { clientsInStep } from './first-step-clients.ts';
 import { judgeWorkload, rolloutProgress } from './rollout.ts';
@@ -20,12 +19,6 @@ interface Subject {
 
 const expected =
   'what worked before the upgrade works once it is applied, without a restart that the release does not cause';
-/** A host that stalled for more than this share of the watch may have caused the failures. */
-const maxStalledShare = 0.5;
-
-export function isMostlyStalled(lostUs: number, { fromUs, toUs }: Span): boolean {
-  return lostUs / (toUs - fromUs) > maxStalledShare;
-}
 
 /**
  * Adds the first step of an upgrade to `upgrade-accepted`. A failure that outlasts the second step

@@ -5,10 +5,10 @@ import {
   type KeptSetting,
   type SettingSides,
 } from '../../expectations/kept-settings.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { serversBehind } from '../../topology/behind-service.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
-import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import { operatorRollout } from './rollout.ts';
 import { routesToReplicas } from './service-routes.ts';

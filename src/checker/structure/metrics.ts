@@ -1,8 +1,8 @@
 import type { PodState } from '../../model/kube/pod.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { CheckExemption } from '../../model/verdict/exemption.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { livePods, podUidOf } from '../../topology/state.ts';
-import { shortened } from '../evidence.ts';
 import { isClaimed } from '../expectations.ts';
 import { stalledDuring } from '../guards/host-stalls.ts';
 import { type EventOf, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';

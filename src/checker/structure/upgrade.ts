@@ -1,6 +1,6 @@
 import type { ServiceEvent, UpgradeEvent, WorkloadRolloutEvent } from '../../model/event/fault.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
-import { shortened } from '../evidence.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { judgeOperator, type OperatorJudgement } from './operator-rollout.ts';
 import { judgeWorkload, type RolloutOutcome } from './rollout.ts';

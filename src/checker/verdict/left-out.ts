@@ -1,14 +1,9 @@
 import { defaultFault, type HoldMode } from '../../model/fault.ts';
 import { type FaultPlan, isAimed, leastFaults, stepOfNumber } from '../../model/fault-step.ts';
+import { leftOutText } from '../../model/text/flag-advice.ts';
 import { quantity } from '../../model/text/quantity.ts';
 import { expandFaults, listFacts } from '../../topology/fault-list.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
-
-export function leftOutText(done: number, planned: number): string {
-  const left = planned - done;
-  const [were, them] = left === 1 ? ['was', 'it'] : ['were', 'them'];
-  return `${left} of the ${quantity(planned, 'default failover')} ${were} left out, because a check had failed and the set-up had not recovered; --keep-going runs ${them}`;
-}
 
 /** What the report says about default failovers that were left out; null when none was. */
 export function leftOutFailovers(

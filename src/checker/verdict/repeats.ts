@@ -1,5 +1,5 @@
 import { traitsOf } from '../../fault/catalogue.ts';
-import { type FaultTarget, masteredShard } from '../../model/fault.ts';
+import { haveSameRoles } from '../../model/fault.ts';
 import { firstAttemptOf } from '../../model/fault-step.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { CheckId, Finding } from '../../model/verdict/finding.ts';
@@ -66,16 +66,6 @@ function passesOf(
 
 function isSameTest(one: IndexedFault, other: IndexedFault): boolean {
   return one.held === other.held && haveSameRoles(one.targets, other.targets);
-}
-
-/** Whether two faults hit the same roles, and the masters of the same shards. The pods may differ. */
-export function haveSameRoles(one: readonly FaultTarget[], other: readonly FaultTarget[]): boolean {
-  const rolesOf = (targets: readonly FaultTarget[]): string =>
-    targets
-      .map((target) => `${target.role} ${masteredShard(target)}`)
-      .sort()
-      .join();
-  return rolesOf(one) === rolesOf(other);
 }
 
 /** Whether a finding is undecided for a reason that another attempt may not have. */

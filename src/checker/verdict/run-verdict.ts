@@ -1,8 +1,7 @@
-import { leastFaults } from '../../model/fault-step.ts';
+import { leastFaults, wantsFailure } from '../../model/fault-step.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import { compose, reasonsOf } from '../compose.ts';
-import { wantsFailure } from '../expected-failure.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 interface RunVerdict {

@@ -1,5 +1,5 @@
+import { followElections, lostElectionText, retryText } from '../../expectations/lost-elections.ts';
 import { formatMs, momentText } from '../../model/duration.ts';
-import { followElections, lostElectionText, retryText } from '../availability/lost-elections.ts';
 import { atSentinelSetting } from '../fixes/advice.ts';
 import type { WarningEntry } from './warning.ts';
 

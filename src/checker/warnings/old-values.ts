@@ -1,4 +1,4 @@
-import { shortened } from '../evidence.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import { inWorkload } from '../fixes/advice.ts';
 import { restartOnChange } from '../fixes/restart-on-change.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';

@@ -5,9 +5,9 @@ import {
   type RunRuleId,
   runRuleIds,
 } from '../../model/setting-rules.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { namingAll, type Warning } from '../../model/verdict/warning.ts';
-import { shortened } from '../evidence.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 const ofLostData = [

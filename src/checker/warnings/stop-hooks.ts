@@ -1,6 +1,5 @@
-import { traitsOf } from '../../fault/catalogue.ts';
+import { isGraceful, traitsOf } from '../../fault/catalogue.ts';
 import { missedHandover, type UsedUpGrace, usedUpGrace } from '../availability/graceful-stop.ts';
-import { isGraceful } from '../availability/stop-modes.ts';
 import { isHandoverOf } from '../availability/timeline.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 

@@ -1,6 +1,6 @@
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { namingAll, type Warning } from '../../model/verdict/warning.ts';
-import { shortened } from '../evidence.ts';
 import { fixContext, fixOf } from '../fixes/fix.ts';
 import type { RunIndex } from '../run-index.ts';
 import { warningCatalogue } from './catalogue.ts';

@@ -1,5 +1,5 @@
-import { configFileFirst } from '../../checker/diagnostics/server-log.ts';
 import * as snippets from '../../checker/fixes/snippets.ts';
+import { configFileFirst } from '../../checker/fixes/snippets.ts';
 import { keepsRunning } from '../../kube/resolved/containers.ts';
 import type { MountedFile } from '../../kube/resolved/files.ts';
 import { mountAt } from '../../kube/resolved/mounts.ts';

@@ -37,6 +37,13 @@ export interface SampleCounts {
   readonly missing: number;
 }
 
+/** A handful of keys, such as locks and the lists of a queue, all come and go in a healthy app. */
+export const minSampleKeys = 20;
+
+export function isMostlyGone({ read, missing }: SampleCounts): boolean {
+  return read >= minSampleKeys && 2 * missing > read;
+}
+
 export interface DatabaseSample extends SampleCounts {
   /** Those of the keys that are named like keys that went without a fault, such as waiting jobs. */
   readonly transient?: SampleCounts & {

@@ -124,3 +124,6 @@ export interface TimingEvent {
   readonly dataBytes: number;
   readonly durationMs: number;
 }
+
+/** Below this much data on a server, fixed costs outweigh the rate. */
+export const minDataBytes = 8 * 2 ** 20;

@@ -128,3 +128,8 @@ export function runningInit({ phase, containers }: PodState): ContainerState | u
     );
   return containers.find(({ state, sidecar }) => isInitializing && state === 'running' && !sidecar);
 }
+
+/** Whether the pod is among these addresses of a Service. */
+export function isListed({ ips }: PodState, addresses: readonly string[]): boolean {
+  return ips.some((ip) => addresses.includes(ip));
+}

@@ -36,6 +36,16 @@ export function withFixesOf<T extends Fixable>(
   });
 }
 
+export interface Withheld {
+  readonly condition: NonNullable<Fix['withheld']>;
+  /** Completes "No fix is known: …". */
+  readonly reason?: string;
+}
+
+export function noFix({ condition, reason }: Withheld): Fix {
+  return { summary: `No fix is known${reason ? `: ${reason}` : ''}`, withheld: condition };
+}
+
 function snippetIn(language: Snippet['language']) {
   return (...lines: readonly string[]): Snippet => ({ language, text: lines.join('\n') });
 }

@@ -1,4 +1,3 @@
-import { howToAllow } from '../../checker/data/allowed-loss.ts';
 import { findFault, traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { FaultRecord } from '../../model/fault.ts';
@@ -6,6 +5,7 @@ import { masteredShard, silentFromMs, upgradeFault } from '../../model/fault.ts'
 import { stepsOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { faultClasses } from '../../model/schema/names.ts';
+import { howToAllow } from '../../model/text/flag-advice.ts';
 import { isFailure, isStalled } from '../../model/verdict/finding.ts';
 import { untimedCaveat } from '../attempts.ts';
 import { type Comparison, type FigureChange, isCompared } from '../compare/compare.ts';

@@ -1,4 +1,4 @@
-import type { KeyAccount } from '../../checker/counter/accounting.ts';
+import type { JoinedEvidence } from '../../checker/evaluate.ts';
 import { type History, type OpIndex, outcomeCodes } from '../../checker/history.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
@@ -32,7 +32,7 @@ const counterChecks: readonly Finding['id'][] = [
  * losses are those that the fault may rightly cause.
  */
 export function anomalousRequests(
-  accounts: readonly KeyAccount[],
+  accounts: JoinedEvidence['accounts'],
   history: History,
   events: readonly RunEvent[],
   findings: readonly Finding[],

@@ -1,4 +1,4 @@
-import type { KeyAccount } from '../../checker/counter/accounting.ts';
+import type { JoinedEvidence } from '../../checker/evaluate.ts';
 import { type History, type OpIndex, outcomeCodes } from '../../checker/history.ts';
 import { html, type Markup, nothing } from './markup.ts';
 
@@ -17,7 +17,7 @@ const maxKeys = 3;
 
 /** One for each of the first keys whose numbers or ledger contain a contradiction. */
 export function counterexamples(
-  accounts: readonly KeyAccount[],
+  accounts: JoinedEvidence['accounts'],
   history: History,
 ): readonly Counterexample[] {
   return accounts
@@ -35,7 +35,10 @@ export function counterexamples(
     .slice(0, maxKeys);
 }
 
-function contradictionOf({ lost, duplicate, phantom, stale }: KeyAccount, history: History) {
+function contradictionOf(
+  { lost, duplicate, phantom, stale }: JoinedEvidence['accounts'][number],
+  history: History,
+) {
   const value = (index: OpIndex) => history.value[index] ?? 0;
   const [back] = stale.deepest(1, () => false);
   if (back) {

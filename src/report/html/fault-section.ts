@@ -1,10 +1,10 @@
 import { courseOf } from '../../checker/course/course.ts';
 import type { JoinedEvidence } from '../../checker/evaluate.ts';
-import { loadEntryText } from '../../checker/generators.ts';
 import { formatMs, type Span } from '../../model/duration.ts';
 import type { FaultRecord, FaultTarget, Prediction } from '../../model/fault.ts';
 import { masteredShard, targetRoleText } from '../../model/fault.ts';
 import type { LaneStretch } from '../../model/lane.ts';
+import { loadEntryText } from '../../model/operation.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { counterText } from '../answers/counter-answer.ts';
 import { rateSlices } from '../rate-slices.ts';

@@ -1,6 +1,6 @@
-import { firstFrom } from '../../checker/ascending.ts';
 import { latenciesOf } from '../../checker/availability/latencies.ts';
 import { type History, isAcknowledged } from '../../checker/history.ts';
+import { firstFrom } from '../../model/ascending.ts';
 import type { FaultRecord } from '../../model/fault.ts';
 import type { Report } from '../../model/report.ts';
 import { requestCounts } from '../answers/tally.ts';

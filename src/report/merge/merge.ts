@@ -1,7 +1,7 @@
 import { failoverStatistics } from '../../checker/availability/failover-statistics.ts';
-import { shortened } from '../../checker/evidence.ts';
 import { faultsText } from '../../model/fault-step.ts';
 import type { FailoverStatistics, OperationTotals, Report } from '../../model/report.ts';
+import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { NotJudged } from '../../model/verdict/exemption.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import { namingAll, type Warning } from '../../model/verdict/warning.ts';

@@ -1,5 +1,5 @@
-import { busyHostAdvice } from '../../checker/flag-advice.ts';
 import type { Report } from '../../model/report.ts';
+import { busyHostAdvice } from '../../model/text/flag-advice.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { Doubt, Finding } from '../../model/verdict/finding.ts';
 import type { Fix } from '../../model/verdict/fix.ts';

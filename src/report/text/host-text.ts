@@ -1,4 +1,4 @@
-import { slowShare } from '../../checker/guards/host-stalls.ts';
+import { slowShare } from '../../expectations/host-stall.ts';
 import type { Report } from '../../model/report.ts';
 
 /** For a failure on a stalled host, which may have made a race easier to lose; else null. */

@@ -1,7 +1,11 @@
 /** Samples of the user's keys. Their names are sensitive, so only counts leave this process. */
 
-import { isMostlyGone } from '../../checker/data/user-keys.ts';
-import type { DatabaseSample, KeyspaceEvent, SampleCounts } from '../../model/event/keyspace.ts';
+import {
+  type DatabaseSample,
+  isMostlyGone,
+  type KeyspaceEvent,
+  type SampleCounts,
+} from '../../model/event/keyspace.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';
 import type { KeySample, TopologyContext } from '../context.ts';
 

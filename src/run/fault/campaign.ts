@@ -1,4 +1,3 @@
-import { wantsFailure } from '../../checker/expected-failure.ts';
 import { loadCheckerFor } from '../../checker/loads/catalogue.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { randomOfFault } from '../../fault/draw.ts';
@@ -9,6 +8,7 @@ import {
   leastFaults,
   overlappingNumbers,
   stepOfNumber,
+  wantsFailure,
 } from '../../model/fault-step.ts';
 import { faultListOf } from '../../topology/fault-list.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';

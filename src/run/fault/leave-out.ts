@@ -1,6 +1,5 @@
-import { wantsFailure } from '../../checker/expected-failure.ts';
-import { leftOutText } from '../../checker/verdict/left-out.ts';
-import type { FaultList } from '../../model/fault-step.ts';
+import { type FaultList, wantsFailure } from '../../model/fault-step.ts';
+import { leftOutText } from '../../model/text/flag-advice.ts';
 import type { RunContext } from '../context.ts';
 import { askChecker, type JudgingContext } from './judge/judge.ts';
 

@@ -1,7 +1,6 @@
 import { ofKind } from '../../checker/run-index.ts';
-import { haveSameRoles } from '../../checker/verdict/repeats.ts';
 import { attemptId } from '../../model/event/fault.ts';
-import type { FaultTarget } from '../../model/fault.ts';
+import { type FaultTarget, haveSameRoles } from '../../model/fault.ts';
 import {
   attemptOf,
   faultId,

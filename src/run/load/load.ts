@@ -1,4 +1,4 @@
-import { loadNeeds } from '../../checker/guards/load.ts';
+import { loadNeeds } from '../../expectations/load-needs.ts';
 import { budgetSlackMs } from '../../expectations/outage-budget.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { tallyAcknowledged } from '../../model/acknowledged-tally.ts';

@@ -1,7 +1,10 @@
-import { minDataBytes } from '../../checker/profile/projection.ts';
 import { ofKind } from '../../checker/run-index.ts';
 import { describeError } from '../../model/errors.ts';
-import type { ServerProfileEvent, TimingEvent } from '../../model/event/profile.ts';
+import {
+  minDataBytes,
+  type ServerProfileEvent,
+  type TimingEvent,
+} from '../../model/event/profile.ts';
 import { parseInfo } from '../../redis/info.ts';
 import { type LoggedTiming, logTimings } from '../../redis/log-timings.ts';
 import type { TopologyContext } from '../context.ts';

@@ -1,6 +1,5 @@
-import { isGraceful } from '../../checker/availability/stop-modes.ts';
 import type { EventOf } from '../../checker/run-index.ts';
-import { findFault, traitsOf } from '../../fault/catalogue.ts';
+import { findFault, isGraceful, traitsOf } from '../../fault/catalogue.ts';
 import type { RunEvent } from '../../model/event.ts';
 import type { RaceRuleId } from '../../model/setting-rules.ts';
 

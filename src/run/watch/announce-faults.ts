@@ -1,9 +1,5 @@
-import {
-  followElections,
-  lostElectionText,
-  retryText,
-} from '../../checker/availability/lost-elections.ts';
 import { holdAfterPromotionMs } from '../../expectations/hold-after-promotion.ts';
+import { followElections, lostElectionText, retryText } from '../../expectations/lost-elections.ts';
 import {
   firstAttemptOf,
   isMove,

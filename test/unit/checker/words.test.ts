@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { compose, reasonsOf } from '../../../src/checker/compose.ts';
-import { shortened } from '../../../src/checker/evidence.ts';
 import { applies, withClaims, withoutIdleExcuses } from '../../../src/checker/expectations.ts';
 import { traitsOf } from '../../../src/fault/catalogue.ts';
 import { momentText } from '../../../src/model/duration.ts';
 import type { FaultName } from '../../../src/model/fault.ts';
+import { shortened } from '../../../src/model/verdict/evidence-lines.ts';
 import type { CheckId, Finding } from '../../../src/model/verdict/finding.ts';
 
 const finding = (verdict: Finding['verdict'], change: Partial<Finding> = {}): Finding => ({

@@ -3,7 +3,7 @@ import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { knownBadFiles } from '../../../scripts/known-bad/manifests.ts';
-import { logSymptoms } from '../../../src/checker/structure/start/start-symptoms.ts';
+import { logSymptoms } from '../../../src/expectations/start-symptoms.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { readShipped } from '../../../src/kube/shipped-files.ts';
 import { asMap } from '../../../src/model/json-value.ts';

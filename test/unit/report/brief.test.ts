@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { howToAllow } from '../../../src/checker/data/allowed-loss.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import * as patchLint from '../../../src/lint/proposals.ts';
+import { howToAllow } from '../../../src/model/text/flag-advice.ts';
 import { hideChartSecrets } from '../../../src/redact/chart-secrets.ts';
 import { briefMarkdown } from '../../../src/report/brief.ts';
 import { resultText } from '../../../src/report/result-text.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { moreFaultsAdvice } from '../../../src/checker/flag-advice.ts';
 import { stallText } from '../../../src/checker/guards/host-stalls.ts';
 import { leastFaults } from '../../../src/model/fault-step.ts';
+import { moreFaultsAdvice } from '../../../src/model/text/flag-advice.ts';
 import { planField } from '../../../src/plan/fields.ts';
 import { parsePlan } from '../../../src/plan/parse.ts';
 import { readPlanOptions } from '../../../src/plan/plan-source.ts';

@@ -1,11 +1,11 @@
 import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import type { EventLines } from '../../../model/application/event-lines/event-lines.ts';
 import { workloadNameOf } from '../../../model/application/workload.ts';
+import { firstFrom } from '../../../model/ascending.ts';
 import { momentText } from '../../../model/duration.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
 import type { FinalState } from '../../../model/verdict/subject.ts';
 import { isLasting } from '../../../topology/state.ts';
-import { firstFrom } from '../../ascending.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { type RunIndex, worldAt } from '../../run-index.ts';
 import { leastJobs, peersOf } from './idle-pods.ts';

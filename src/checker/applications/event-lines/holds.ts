@@ -1,6 +1,6 @@
 import { noLease } from '../../../model/application/event-lines/event-lines.ts';
-import { ascendingOrder } from '../../ascending.ts';
-import { inOrder } from '../../columns.ts';
+import { ascendingOrder } from '../../../model/ascending.ts';
+import { inOrder } from '../../../model/columns.ts';
 import { errorBetween, eventCodes, type LineIndex } from './line-index.ts';
 
 /**

@@ -1,8 +1,8 @@
+import { firstFrom } from '../../../model/ascending.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
 import { quantity } from '../../../model/text/quantity.ts';
 import type { Risk } from '../../../model/verdict/warning.ts';
 import { isLasting } from '../../../topology/state.ts';
-import { firstFrom } from '../../ascending.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import { isFlawDuring } from './line-index.ts';

@@ -3,10 +3,10 @@ import type { LineSymptom } from '../../../model/application/event-lines/symptom
 import { formatMs, momentText } from '../../../model/duration.ts';
 import type { JobCounts } from '../../../model/schema/event-line-results.ts';
 import { allOf, quantity, wasOrWere } from '../../../model/text/quantity.ts';
+import { shortened } from '../../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { allowsAnyLoss, anyLossOf } from '../../data/allowed-loss.ts';
 import { clockErrorUs } from '../../data/loss-window.ts';
-import { shortened } from '../../evidence.ts';
 import { blamedFault, faultOfJob } from './blamed-fault.ts';
 import { canRedisHaveLost, type JobLoss } from './job-loss.ts';
 import { longestJobUs } from './jobs.ts';

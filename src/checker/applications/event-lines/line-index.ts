@@ -4,8 +4,8 @@ import type {
   LineSource,
 } from '../../../model/application/event-lines/event-lines.ts';
 import { type LineEvent, lineEvents } from '../../../model/application/event-lines/protocol.ts';
+import { ascendingOrder } from '../../../model/ascending.ts';
 import type { Span } from '../../../model/duration.ts';
-import { ascendingOrder } from '../../ascending.ts';
 
 /** The values of the column `event`. */
 export const eventCodes = Object.fromEntries(

@@ -1,7 +1,7 @@
 import type { LineEvent } from '../../../model/application/event-lines/protocol.ts';
 import { type LineRole, lineRoles } from '../../../model/application/event-lines/symptoms.ts';
+import { firstFrom } from '../../../model/ascending.ts';
 import type { Span } from '../../../model/duration.ts';
-import { firstFrom } from '../../ascending.ts';
 import type { RunIndex } from '../../run-index.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import { clockErrorOf, errorBetween, type Series } from './line-index.ts';

@@ -1,8 +1,8 @@
 /** A pod, process, lock or queue may stand still while the rest of its workload works. */
 
 import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
+import { firstFrom } from '../../../model/ascending.ts';
 import type { Span } from '../../../model/duration.ts';
-import { firstFrom } from '../../ascending.ts';
 import { ownRestart } from '../../availability/full-disk.ts';
 import { rescuedByRelease } from '../../availability/outage/rescued.ts';
 import { lostPower } from '../../lost-power.ts';

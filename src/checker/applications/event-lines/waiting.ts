@@ -1,9 +1,9 @@
 import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { noLease } from '../../../model/application/event-lines/event-lines.ts';
+import { ascendingOrder, firstFrom } from '../../../model/ascending.ts';
+import { inOrder } from '../../../model/columns.ts';
 import type { Span } from '../../../model/duration.ts';
-import { ascendingOrder, firstFrom } from '../../ascending.ts';
 import { reachableUs } from '../../availability/outage/readiness-delay.ts';
-import { inOrder } from '../../columns.ts';
 import { spanAround } from './jobs.ts';
 import type { LineEvidence } from './line-evidence.ts';
 import { type Series, workloadOfLine } from './line-index.ts';

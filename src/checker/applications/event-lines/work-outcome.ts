@@ -1,8 +1,8 @@
 import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import type { LineFlaw } from '../../../model/application/event-lines/event-lines.ts';
+import { firstFrom } from '../../../model/ascending.ts';
 import type { Span } from '../../../model/duration.ts';
 import type { CheckVerdict } from '../../../model/verdict/verdict.ts';
-import { firstFrom } from '../../ascending.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import type { Allowance } from '../../availability/outage/allowance.ts';
 import {

@@ -1,11 +1,11 @@
 import { findFault } from '../../../fault/catalogue.ts';
 import { workloadNameOf } from '../../../model/application/workload.ts';
+import { firstFrom } from '../../../model/ascending.ts';
 import type { WorkResult } from '../../../model/schema/event-line-results.ts';
+import { shortened } from '../../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import type { WorldState } from '../../../topology/state.ts';
-import { firstFrom } from '../../ascending.ts';
 import { reachableUs } from '../../availability/outage/readiness-delay.ts';
-import { shortened } from '../../evidence.ts';
 import { applyEvidenceSteps } from '../../guards/evidence-steps.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import { allowanceOf } from '../probes/redis-outage.ts';

@@ -1,6 +1,11 @@
 /** Why a probe that is not proven to have failed is no pass either. */
 
-import { answerText, isRedirect, type ProbeTry } from '../../../model/application/probes/events.ts';
+import {
+  answerText,
+  isFailure,
+  isRedirect,
+  type ProbeTry,
+} from '../../../model/application/probes/events.ts';
 import type { Doubt } from '../../../model/verdict/finding.ts';
 import type { OutageDoubt } from '../../availability/outage/judge-outages.ts';
 import { doubtOfCheck } from '../../guards/evidence-steps.ts';
@@ -11,15 +16,7 @@ import { hasLeft, type Judged, type TriedOutage } from './judge-tries.ts';
 import type { Measured, Unmeasured } from './measure.ts';
 import { hasHung, type ProbeOutage } from './outages.ts';
 import { baselineText, boundsText, nameOf, relapseText, sideBySide } from './texts.ts';
-import {
-  errorOfTry,
-  isFailure,
-  isOk,
-  isRateLimited,
-  tryLessOften,
-  wasRefused,
-  wasTried,
-} from './tries.ts';
+import { errorOfTry, isOk, isRateLimited, tryLessOften, wasRefused, wasTried } from './tries.ts';
 
 function undecided(doubt: Doubt, observed: string): Outcome {
   return { verdict: 'inconclusive', doubt, observed };

@@ -1,6 +1,7 @@
 import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { quotedReply } from '../../../expectations/workloads/redis-error.ts';
 import { traitsOf } from '../../../fault/catalogue.ts';
+import { isFailure } from '../../../model/application/probes/events.ts';
 import type { ProbeSymptom } from '../../../model/application/probes/symptom.ts';
 import { isRefusal } from '../../../model/verdict/diagnosis.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
@@ -11,7 +12,7 @@ import type { Judged } from './judge-tries.ts';
 import { type Measured, spanAgainstBudget, type Unmeasured } from './measure.ts';
 import type { ProbeOutage } from './outages.ts';
 import { baselineText, budgetText, nameOf, redisText, relapseText, sideBySide } from './texts.ts';
-import { errorOfTry, isFailure, isRateLimited, tryLessOften, wasRefused } from './tries.ts';
+import { errorOfTry, isRateLimited, tryLessOften, wasRefused } from './tries.ts';
 
 export type Outcome = Pick<Finding, 'verdict' | 'observed'> & Partial<Finding>;
 

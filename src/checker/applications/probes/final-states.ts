@@ -1,3 +1,4 @@
+import { isFailure } from '../../../model/application/probes/events.ts';
 import { formatMs, lengthMs } from '../../../model/duration.ts';
 import type { FinalState } from '../../../model/verdict/subject.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
@@ -7,7 +8,7 @@ import { isNewPod } from './doubts.ts';
 import { lastingFailures, overBudget } from './failures.ts';
 import { judgeTries, usualGapMs } from './judge-tries.ts';
 import { isMeasured, type Measured, measureEnd } from './measure.ts';
-import { errorOfTry, isFailure, isOk } from './tries.ts';
+import { errorOfTry, isOk } from './tries.ts';
 
 type State = Omit<FinalState, 'subject'>;
 

@@ -1,5 +1,5 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
-import type { ProbeTry } from '../../../model/application/probes/events.ts';
+import { isFailure, type ProbeTry } from '../../../model/application/probes/events.ts';
 import { type ProbePlan, podPeriodMs } from '../../../model/application/probes/probe.ts';
 import type { Span } from '../../../model/duration.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
@@ -13,7 +13,6 @@ import {
   type Baseline,
   baselineOf,
   errorOfTry,
-  isFailure,
   isOk,
   isRateLimited,
   recentTries,

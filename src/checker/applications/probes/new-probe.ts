@@ -4,7 +4,7 @@ import {
   latest,
   steadyTries,
 } from '../../../expectations/steady-tries.ts';
-import type { ProbeTry } from '../../../model/application/probes/events.ts';
+import { isFailure, type ProbeTry } from '../../../model/application/probes/events.ts';
 import { formatMs, lengthMs } from '../../../model/duration.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { doubtOfTries, isDueToStall } from './doubts.ts';
@@ -13,15 +13,7 @@ import type { Unmeasured } from './measure.ts';
 import { probedPods } from './pods.ts';
 import { redisOutageOf } from './redis-outage.ts';
 import { nameOf } from './texts.ts';
-import {
-  errorOfTry,
-  isFailure,
-  isOk,
-  isRateLimited,
-  triesOf,
-  wasRefused,
-  wasTried,
-} from './tries.ts';
+import { errorOfTry, isOk, isRateLimited, triesOf, wasRefused, wasTried } from './tries.ts';
 
 /**
  * Judges a probe that a pull request's base cannot answer. It has no outage to measure, but must

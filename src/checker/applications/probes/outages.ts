@@ -1,6 +1,6 @@
-import type { ProbeTry } from '../../../model/application/probes/events.ts';
+import { isFailure, type ProbeTry } from '../../../model/application/probes/events.ts';
 import { lengthMs, type Span } from '../../../model/duration.ts';
-import { type Baseline, isFailure, isOk, wasTried } from './tries.ts';
+import { type Baseline, isOk, wasTried } from './tries.ts';
 
 /** The time between two successes of a probe. Tries show only bounds of the outage in it. */
 export interface ProbeOutage {

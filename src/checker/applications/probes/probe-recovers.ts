@@ -1,7 +1,7 @@
 import { maxProbedPods } from '../../../model/application/probes/probe.ts';
 import { formatMs, lengthMs, momentText } from '../../../model/duration.ts';
+import { shortened } from '../../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
-import { shortened } from '../../evidence.ts';
 import { applyEvidenceSteps } from '../../guards/evidence-steps.ts';
 import type { RunIndex } from '../../run-index.ts';
 import { probeLostPower } from '../powered-off.ts';

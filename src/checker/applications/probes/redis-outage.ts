@@ -1,4 +1,5 @@
 import { applicationBudgetMs } from '../../../expectations/application-budget.ts';
+import { servedAgainMs } from '../../../expectations/outage-budget.ts';
 import { traitsOf } from '../../../fault/catalogue.ts';
 import type { ProbePlan } from '../../../model/application/probes/probe.ts';
 import { formatMs, lengthMs, type Span } from '../../../model/duration.ts';
@@ -9,7 +10,6 @@ import type { OutageContext } from '../../availability/outage/judge-outages.ts';
 import { longestGaps, outageSpan } from '../../availability/outage/longest-gaps.ts';
 import { ownHold } from '../../availability/outage/own-hold.ts';
 import { reachableUs, readinessDelay } from '../../availability/outage/readiness-delay.ts';
-import { servedAgainMs } from '../../availability/outage/served-again.ts';
 import { victimDowntimeOf } from '../../availability/outage/victim-downtime.ts';
 import { predictionOf } from '../../availability/promotion.ts';
 import { applies } from '../../expectations.ts';

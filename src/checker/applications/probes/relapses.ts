@@ -1,6 +1,6 @@
-import type { ProbeTry } from '../../../model/application/probes/events.ts';
+import { isFailure, type ProbeTry } from '../../../model/application/probes/events.ts';
 import type { Span } from '../../../model/duration.ts';
-import { type Baseline, isFailure, isOk, wasTried } from './tries.ts';
+import { type Baseline, isOk, wasTried } from './tries.ts';
 
 /** Failures of a probe that had succeeded again, while Redis was writable. */
 export interface Relapses {

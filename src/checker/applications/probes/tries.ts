@@ -1,5 +1,10 @@
 import { quotedReply } from '../../../expectations/workloads/redis-error.ts';
-import { answerText, isRedirect, type ProbeTry } from '../../../model/application/probes/events.ts';
+import {
+  answerText,
+  isFailure,
+  isRedirect,
+  type ProbeTry,
+} from '../../../model/application/probes/events.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { quotesRefusal } from '../../../model/verdict/diagnosis.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
@@ -22,8 +27,6 @@ export const recentTries = 10;
 const maxFailedShare = 0.2;
 
 export const isOk = ({ outcome }: ProbeTry): boolean => outcome === 'ok';
-export const isFailure = ({ outcome }: ProbeTry): boolean =>
-  outcome === 'failed' || outcome === 'timeout';
 export const wasTried = ({ outcome }: ProbeTry): boolean => outcome !== 'untried';
 /** Earlier releases recorded the status only in the detail. */
 export const isRateLimited = (one: ProbeTry): boolean =>

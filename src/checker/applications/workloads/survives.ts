@@ -1,9 +1,9 @@
 import type { WorkloadSymptom } from '../../../model/application/workload.ts';
+import { shortened } from '../../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import type { Risk } from '../../../model/verdict/warning.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { appDisruption } from '../../availability/terminations.ts';
-import { shortened } from '../../evidence.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { isUnseen, unseenText } from './doubts.ts';
 import { type WorkloadOutcome, workloadOutcomes } from './outcomes.ts';

@@ -1,11 +1,10 @@
-import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
+import { budgetSlackMs, servedAgainMs } from '../../../expectations/outage-budget.ts';
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { lengthMs } from '../../../model/duration.ts';
 import { rolesBefore } from '../../guards/landed.ts';
 import { concurrentFaults, type IndexedFault, type RunIndex } from '../../run-index.ts';
 import { predictionOf } from '../promotion.ts';
 import { readinessDelay } from './readiness-delay.ts';
-import { servedAgainMs } from './served-again.ts';
 import { skippedWaitMs } from './skipped-wait.ts';
 import type { VictimDowntime } from './victim-downtime.ts';
 

@@ -1,4 +1,5 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
+import { firstFrom } from '../../../model/ascending.ts';
 import type { Span } from '../../../model/duration.ts';
 import {
   isTimeout,
@@ -9,7 +10,6 @@ import {
 } from '../../../model/operation.ts';
 import { isRefusal } from '../../../model/verdict/diagnosis.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
-import { firstFrom } from '../../ascending.ts';
 import { countedRefusals, countedText } from '../../diagnostics/servers.ts';
 import { type History, isAcknowledged } from '../../history.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';

@@ -1,3 +1,4 @@
+import { servedAgainMs } from '../../../expectations/outage-budget.ts';
 import { isTimeout } from '../../../model/operation.ts';
 import type { FinalState } from '../../../model/verdict/subject.ts';
 import { withGeneratorStalls } from '../../guards/generator-stalls.ts';
@@ -6,7 +7,6 @@ import type { FaultAccount } from '../fault-account.ts';
 import { failures, isFailure, requestsIn } from './failed-requests.ts';
 import { openEnd } from './open-end.ts';
 import { withPersistentErrors } from './persistent-errors.ts';
-import { servedAgainMs } from './served-again.ts';
 
 /** This many errors at the very end may be those of a moment. */
 const maxStrayFailures = 30;

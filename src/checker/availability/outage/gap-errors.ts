@@ -1,6 +1,6 @@
+import { firstFrom } from '../../../model/ascending.ts';
 import type { Span } from '../../../model/duration.ts';
 import { notReported, rateLimited } from '../../../model/operation.ts';
-import { firstFrom } from '../../ascending.ts';
 import type { History } from '../../history.ts';
 import type { RunIndex } from '../../run-index.ts';
 import type { WriteGap } from './longest-gaps.ts';

@@ -1,4 +1,4 @@
-import { firstFrom, type Times } from '../../ascending.ts';
+import { firstFrom, type Times } from '../../../model/ascending.ts';
 
 /**
  * Visits the times between one acknowledged write and the next over several keys together; each

@@ -1,7 +1,7 @@
 import { traitsOf } from '../../../fault/catalogue.ts';
+import { firstFrom, type Times } from '../../../model/ascending.ts';
 import type { Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
-import { firstFrom, type Times } from '../../ascending.ts';
 import { loadedUntilUs } from '../../generators.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { ofKind } from '../../run-index.ts';

@@ -1,7 +1,7 @@
+import { firstFrom } from '../../../model/ascending.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { notReported, notSent, rateLimited } from '../../../model/operation.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
-import { firstFrom } from '../../ascending.ts';
 import { loadedUntilUs, unloadedKeys } from '../../generators.ts';
 import { doubtOfFailing } from '../../guards/doubt.ts';
 import { applyEvidenceSteps } from '../../guards/evidence-steps.ts';

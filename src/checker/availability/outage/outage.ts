@@ -1,9 +1,10 @@
 import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { formatMs, lengthMs, type Span } from '../../../model/duration.ts';
+import { loadEntryText } from '../../../model/operation.ts';
 import { isRefusal } from '../../../model/verdict/diagnosis.ts';
+import { shortened } from '../../../model/verdict/evidence-lines.ts';
 import type { Doubt, Finding } from '../../../model/verdict/finding.ts';
-import { shortened } from '../../evidence.ts';
-import { clockSlackUs, loadEntryText, loadedUntilUs, lostGenerators } from '../../generators.ts';
+import { clockSlackUs, loadedUntilUs, lostGenerators } from '../../generators.ts';
 import { doubtOfMissing } from '../../guards/doubt.ts';
 import { stalledMs } from '../../guards/host-stalls.ts';
 import { isNumbered } from '../../guards/whole-events.ts';

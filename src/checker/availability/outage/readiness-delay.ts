@@ -6,7 +6,7 @@
 import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { lengthMs, type Span } from '../../../model/duration.ts';
 import { compareNames } from '../../../model/kube/kube-object.ts';
-import type { PodState } from '../../../model/kube/pod.ts';
+import { isListed, type PodState } from '../../../model/kube/pod.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import { isLasting } from '../../../topology/state.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
@@ -94,10 +94,6 @@ function unreadyPods(
 function isMaster({ events }: Run, { uid }: PodState, atUs: number): boolean {
   const last = ofKind(events, 'view').findLast((one) => one.view.uid === uid && one.atUs <= atUs);
   return last?.view.server?.replication.role === 'master';
-}
-
-export function isListed({ ips }: PodState, addresses: readonly string[]): boolean {
-  return ips.some((ip) => addresses.includes(ip));
 }
 
 /** Whether a delay covers more than half of an outage. */

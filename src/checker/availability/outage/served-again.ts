@@ -1,18 +1,13 @@
+import { servedAgainMs } from '../../../expectations/outage-budget.ts';
+import { firstFrom } from '../../../model/ascending.ts';
 import { formatMs, momentText } from '../../../model/duration.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
-import { firstFrom } from '../../ascending.ts';
 import { clockSlackUs, loadedUntilUs } from '../../generators.ts';
 import { stalledDuring, stalledMs } from '../../guards/host-stalls.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 import { outageSpan } from './longest-gaps.ts';
 import { readinessDelay } from './readiness-delay.ts';
 import { type VictimDowntime, victimKeys } from './victim-downtime.ts';
-
-/**
- * An app may wait longer each time before it reconnects, but not this long without a single served
- * request, ms.
- */
-export const servedAgainMs = 15_000;
 
 /**
  * When no replica takes over, the outage lasts as long as the master is away and has no budget. It ends

@@ -1,8 +1,8 @@
 import { findFault } from '../../../fault/catalogue.ts';
+import { firstFrom, type Times } from '../../../model/ascending.ts';
 import { lengthMs, type Span } from '../../../model/duration.ts';
 import { type FaultRecord, masteredShard } from '../../../model/fault.ts';
 import type { OperationTotals, SurvivingGap } from '../../../model/report.ts';
-import { firstFrom, type Times } from '../../ascending.ts';
 import { cacheOf } from '../../data/evictions.ts';
 import { loadedUntilUs } from '../../generators.ts';
 import type { OpIndex } from '../../history.ts';

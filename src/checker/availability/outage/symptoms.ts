@@ -1,13 +1,12 @@
-import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
+import { budgetSlackMs, servedAgainMs } from '../../../expectations/outage-budget.ts';
+import { isGraceful } from '../../../fault/catalogue.ts';
 import type { Span } from '../../../model/duration.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import { stalledMs } from '../../guards/host-stalls.ts';
 import { concurrentFaults, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
-import { isGraceful } from '../stop-modes.ts';
 import { mastersStay } from './budget.ts';
 import type { WriteGap } from './longest-gaps.ts';
 import { delayOverBudget, readinessDelay } from './readiness-delay.ts';
-import { servedAgainMs } from './served-again.ts';
 import { refusesWithoutReplicas, type VictimDowntime } from './victim-downtime.ts';
 
 /** The longest outage of a fault, which lasted longer than its budget. */

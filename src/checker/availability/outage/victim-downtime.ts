@@ -1,9 +1,9 @@
 import { shortenedToMs } from '../../../expectations/handover.ts';
 import { holdAfterPromotionMs } from '../../../expectations/hold-after-promotion.ts';
+import { firstFrom } from '../../../model/ascending.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
 import { stepOfFault } from '../../../model/fault-step.ts';
-import { firstFrom } from '../../ascending.ts';
 import { clockSlackUs, loadedUntilUs } from '../../generators.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import type { Moments } from '../timeline.ts';

@@ -1,11 +1,10 @@
-import { traitsOf } from '../../../fault/catalogue.ts';
+import { isAbrupt, traitsOf } from '../../../fault/catalogue.ts';
 import type { DurabilityEvent } from '../../../model/event/disk.ts';
 import { masteredShard } from '../../../model/fault.ts';
 import { restartedContainer } from '../../../model/kube/pod.ts';
 import * as remedies from '../../../remedy/remedies.ts';
 import { podUidOf } from '../../../topology/state.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
-import { isAbrupt } from '../../availability/stop-modes.ts';
 import { durabilityOf } from '../../data/durability.ts';
 import { type Advice, atSetting, inScript, inWorkload } from '../../fixes/advice.ts';
 import { persist } from '../../fixes/shared-advice.ts';

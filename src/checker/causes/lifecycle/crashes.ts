@@ -1,4 +1,5 @@
 import { isNotFound, stoppingProbe } from '../../../expectations/kube-messages.ts';
+import { crashSymptom } from '../../../expectations/start-symptoms.ts';
 import type { ContainerExit } from '../../../model/verdict/diagnosis.ts';
 import type { Diagnostic, Finding } from '../../../model/verdict/finding.ts';
 import type { StartSymptom, Symptom } from '../../../model/verdict/symptom.ts';
@@ -9,7 +10,6 @@ import { inEitherWorkload, startRefusal } from '../../diagnostics/server-log.ts'
 import { type Advice, inWorkload } from '../../fixes/advice.ts';
 import { fixOf } from '../../fixes/fix.ts';
 import { crashed } from '../../structure/pod-trouble.ts';
-import { crashSymptom } from '../../structure/start/start-symptoms.ts';
 import { type Cause, has, type Matcher, symptomsOfKind } from '../cause.ts';
 import type { CauseContext } from '../context.ts';
 import { lacks, ofServers, whoStopped } from '../declared.ts';

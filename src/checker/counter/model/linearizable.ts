@@ -1,4 +1,4 @@
-import { free } from '../../columns.ts';
+import { free } from '../../../model/columns.ts';
 import { describe, outcomeCodes } from '../../history.ts';
 import type { CounterHistory } from './counter-history.ts';
 import { type CounterGap, checkBranch, checkFillers } from './dead-branch.ts';

@@ -1,8 +1,7 @@
 import { quantity } from '../../../model/text/quantity.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import type { KeyAccount } from '../../counter/accounting.ts';
-import { isUnreported } from '../../generators.ts';
-import { isAcknowledged } from '../../history.ts';
+import { isAcknowledged, isUnreported } from '../../history.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { externalRequestBound } from './external-requests.ts';
 import { mayBeResent } from './resent.ts';

@@ -1,5 +1,5 @@
+import { firstFrom } from '../../../model/ascending.ts';
 import type { Contradiction, Finding } from '../../../model/verdict/finding.ts';
-import { firstFrom } from '../../ascending.ts';
 import type { KeyAccount } from '../../counter/accounting.ts';
 import type { Anomaly } from '../../counter/anomaly.ts';
 import {

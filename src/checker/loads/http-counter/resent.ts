@@ -1,7 +1,7 @@
-import { firstFrom } from '../../ascending.ts';
+import { firstFrom } from '../../../model/ascending.ts';
 import type { KeyAccount } from '../../counter/accounting.ts';
-import { clockSlackUs, isUnreported } from '../../generators.ts';
-import { isAcknowledged } from '../../history.ts';
+import { clockSlackUs } from '../../generators.ts';
+import { isAcknowledged, isUnreported } from '../../history.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';
 
 /** Clients connect again within this time of the last failure, µs. */

@@ -2,8 +2,8 @@ import type { KeyAccount } from '../../counter/accounting.ts';
 import { forksOf, isRestart } from '../../counter/forks.ts';
 import { faultsCausingRollback } from '../../counter/rollback-faults.ts';
 import { staleReads } from '../../counter/stale.ts';
-import { clockSlackUs, isUnreported } from '../../generators.ts';
-import { isAcknowledged, outcomeCodes } from '../../history.ts';
+import { clockSlackUs } from '../../generators.ts';
+import { isAcknowledged, isUnreported, outcomeCodes } from '../../history.ts';
 import type { RunIndex } from '../../run-index.ts';
 import type { Storage } from '../../structure/storage.ts';
 

@@ -1,15 +1,14 @@
-import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
+import { budgetSlackMs, servedAgainMs } from '../../../expectations/outage-budget.ts';
+import { firstFrom } from '../../../model/ascending.ts';
 import { formatMs, lengthMs } from '../../../model/duration.ts';
 import { notHeard } from '../../../model/operation.ts';
+import { shortened } from '../../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
-import { firstFrom } from '../../ascending.ts';
 import { budgetOf, isBudgetKnown, setBudgetAdvice } from '../../availability/outage/budget.ts';
-import { servedAgainMs } from '../../availability/outage/served-again.ts';
-import { shortened } from '../../evidence.ts';
 import { applies } from '../../expectations.ts';
-import { clockSlackUs, isUnreported } from '../../generators.ts';
+import { clockSlackUs } from '../../generators.ts';
 import { withGeneratorStalls } from '../../guards/generator-stalls.ts';
-import { isAcknowledged } from '../../history.ts';
+import { isAcknowledged, isUnreported } from '../../history.ts';
 import type { LoadChecker } from '../../load-analysis.ts';
 import { concurrentFaults, type IndexedFault, type RunIndex } from '../../run-index.ts';
 

@@ -1,14 +1,14 @@
 import { formatMs } from '../../../model/duration.ts';
 import { acknowledgesAs, masteredShard } from '../../../model/fault.ts';
+import { howToAllow } from '../../../model/text/flag-advice.ts';
 import { allOf, isOrAre, quantity, wasOrWere } from '../../../model/text/quantity.ts';
+import { shortened } from '../../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import type { KeyAccount } from '../../counter/accounting.ts';
 import { type Losses, lossesOf, lossHeadline, whyAllowed } from '../../counter/losses.ts';
 import { repeatedIds } from '../../counter/unread.ts';
-import { howToAllow } from '../../data/allowed-loss.ts';
 import { cacheOf } from '../../data/evictions.ts';
 import { clockErrorUs, isDuring, type LossWindow } from '../../data/loss-window.ts';
-import { shortened } from '../../evidence.ts';
 import { impossibleTimes } from '../../guards/whole-history.ts';
 import { describe, isAcknowledged, type OpIndex } from '../../history.ts';
 import { type RunIndex, worldAt } from '../../run-index.ts';

@@ -1,7 +1,8 @@
-import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
+import { budgetSlackMs, servedAgainMs } from '../../../expectations/outage-budget.ts';
+import { firstFrom } from '../../../model/ascending.ts';
 import { formatMs, lengthMs, type Span } from '../../../model/duration.ts';
+import { shortened } from '../../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
-import { firstFrom } from '../../ascending.ts';
 import { wholeBudget } from '../../availability/outage/allowance.ts';
 import { budgetOf } from '../../availability/outage/budget.ts';
 import {
@@ -11,9 +12,7 @@ import {
 } from '../../availability/outage/judge-outages.ts';
 import { outageSpan, type WriteGap } from '../../availability/outage/longest-gaps.ts';
 import { ownHold } from '../../availability/outage/own-hold.ts';
-import { servedAgainMs } from '../../availability/outage/served-again.ts';
 import { momentsOf } from '../../availability/timeline.ts';
-import { shortened } from '../../evidence.ts';
 import { applies } from '../../expectations.ts';
 import { clockSlackUs, loadedUntilUs } from '../../generators.ts';
 import type { IndexedFault, RunIndex } from '../../run-index.ts';

@@ -1,5 +1,6 @@
 /** Why a run ended before its first fault. */
 
+import { logSymptoms } from '../../../expectations/start-symptoms.ts';
 import type { Span } from '../../../model/duration.ts';
 import { type PodState, workloadOf } from '../../../model/kube/pod.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
@@ -16,7 +17,6 @@ import {
   startFailures,
 } from './start-evidence.ts';
 import { failure, finding, mostOf, type StartPeriod } from './start-period.ts';
-import { logSymptoms } from './start-symptoms.ts';
 
 /** Null if the set-up did not end the run. */
 export function abortedStart(start: StartPeriod): Finding | null {

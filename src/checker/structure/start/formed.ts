@@ -1,5 +1,6 @@
 import { steadyMs } from '../../../expectations/observation-windows.ts';
 import { readySinceUs } from '../../../expectations/ready-since.ts';
+import { logSymptoms } from '../../../expectations/start-symptoms.ts';
 import { formatMs, momentText } from '../../../model/duration.ts';
 import { isShipped } from '../../../model/plan.ts';
 import { quantity } from '../../../model/text/quantity.ts';
@@ -15,7 +16,6 @@ import { abortedStart } from './aborted-start.ts';
 import { earlyFailoverNote } from './early-failover.ts';
 import { crashes, crashSymptoms, logLines, symptomsOf } from './start-evidence.ts';
 import { failure, finding, mostOf, type StartPeriod, startPeriod } from './start-period.ts';
-import { logSymptoms } from './start-symptoms.ts';
 import { violationsBefore } from './violations-before.ts';
 
 /**

@@ -1,10 +1,10 @@
+import { crashSymptom, unreadySymptoms } from '../../../expectations/start-symptoms.ts';
 import type { SetupFailure } from '../../../model/event/lifecycle.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import type { Violation } from '../../../model/verdict/violation.ts';
 import { livePods, type WorldState } from '../../../topology/state.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { crashed, crashText } from '../pod-trouble.ts';
-import { crashSymptom, unreadySymptoms } from './start-symptoms.ts';
 
 /** What went wrong first during the start. */
 export function startFailureSymptoms(run: RunIndex, untilUs: number): readonly Symptom[] {

@@ -2,11 +2,11 @@
 
 import { steadyMs } from '../../../expectations/observation-windows.ts';
 import { formatMs, type Span } from '../../../model/duration.ts';
+import { shortened } from '../../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import type { HostDependency } from '../../../model/verdict/host-dependency.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import { livePods, type WorldState } from '../../../topology/state.ts';
-import { shortened } from '../../evidence.ts';
 import { spansWithin } from '../../guards/coverage.ts';
 import { phaseUs } from '../../phases.ts';
 import { type RunIndex, worldAt } from '../../run-index.ts';

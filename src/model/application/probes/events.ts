@@ -19,6 +19,9 @@ export interface ProbeTry {
   readonly detail?: string;
 }
 
+export const isFailure = ({ outcome }: ProbeTry): boolean =>
+  outcome === 'failed' || outcome === 'timeout';
+
 /**
  * The tries of one probe that have ended since its last event, in order. Only tries in different pods
  * overlap. A try that the end of the run cuts short is not recorded.

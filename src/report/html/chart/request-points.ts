@@ -1,6 +1,5 @@
-import { firstFrom } from '../../../checker/ascending.ts';
-import { isUnreported } from '../../../checker/generators.ts';
-import type { History, OpIndex } from '../../../checker/history.ts';
+import { type History, isUnreported, type OpIndex } from '../../../checker/history.ts';
+import { firstFrom } from '../../../model/ascending.ts';
 import type { Span } from '../../../model/duration.ts';
 import { secondsOf } from '../../rate-slices.ts';
 

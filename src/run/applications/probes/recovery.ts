@@ -1,6 +1,5 @@
 /** When the run has seen enough of a probe's tries to go on. Pure. */
 
-import { isFailure } from '../../../checker/applications/probes/tries.ts';
 import {
   endsWell,
   isOk,
@@ -8,7 +7,7 @@ import {
   steadyTries,
   triesAfterRelapse,
 } from '../../../expectations/steady-tries.ts';
-import type { ProbeTry } from '../../../model/application/probes/events.ts';
+import { isFailure, type ProbeTry } from '../../../model/application/probes/events.ts';
 import { type ProbePlan, podPeriodMs } from '../../../model/application/probes/probe.ts';
 import type { TryLoop } from './try-loop.ts';
 

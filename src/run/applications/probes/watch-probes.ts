@@ -1,4 +1,4 @@
-import { servedAgainMs } from '../../../checker/availability/outage/served-again.ts';
+import { servedAgainMs } from '../../../expectations/outage-budget.ts';
 import { firstSuccessUs } from '../../../expectations/steady-tries.ts';
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { podState } from '../../../kube/pod-state.ts';

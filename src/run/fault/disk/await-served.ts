@@ -1,9 +1,9 @@
-import { servedAgainMs } from '../../../checker/availability/outage/served-again.ts';
 import {
   applicationBudgetMs,
   applicationGraceMs,
   longestApplicationWaitMs,
 } from '../../../expectations/application-budget.ts';
+import { servedAgainMs } from '../../../expectations/outage-budget.ts';
 import type { Applications } from '../../applications/side-by-side.ts';
 import type { RunContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';

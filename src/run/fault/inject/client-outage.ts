@@ -1,6 +1,5 @@
 /** The clients' side of a fault that refuses them: who they are, their new pods, and their return. */
 import { isInBackOff } from '../../../checker/applications/workloads/timeline.ts';
-import { isListed } from '../../../checker/availability/outage/readiness-delay.ts';
 import {
   isStillReturning,
   longestRetryMs,
@@ -15,7 +14,7 @@ import { workloadNameOf } from '../../../model/application/workload.ts';
 import { DeadlineError, UnfitTargetError } from '../../../model/errors.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import { type PodState, restartsOf, workloadOf } from '../../../model/kube/pod.ts';
+import { isListed, type PodState, restartsOf, workloadOf } from '../../../model/kube/pod.ts';
 import type { DisturbanceProof } from '../../../provider/disturbance.ts';
 import { inNamespace } from '../../../provider/in-namespace.ts';
 import { hasAddress } from '../../applications/connections/ask-server.ts';

@@ -1,4 +1,3 @@
-import { wantsFailure } from '../../../checker/expected-failure.ts';
 import {
   hasOutsideHelp,
   isWrongIdentity,
@@ -7,6 +6,7 @@ import {
 } from '../../../checker/structure/stall-rules.ts';
 import { transferMs } from '../../../expectations/transfer.ts';
 import type { RunEvent } from '../../../model/event.ts';
+import { wantsFailure } from '../../../model/fault-step.ts';
 import type { TopologyContext } from '../../context.ts';
 import { lastGapEndUs, type SharedDeadline } from '../../setup/start/settle.ts';
 import { stallExtension } from '../../watch/stall-aware-wait.ts';

@@ -1,6 +1,6 @@
-import { isMostlyStalled } from '../../../checker/structure/first-step.ts';
 import { clientsInStep } from '../../../checker/structure/first-step-clients.ts';
 import { longestApplicationWaitMs } from '../../../expectations/application-budget.ts';
+import { isMostlyStalled } from '../../../expectations/host-stall.ts';
 import { withRestartAnnotation } from '../../../fault/pods/rolling-restart.ts';
 import { sum } from '../../../model/collections.ts';
 import type { FirstStepEvent } from '../../../model/event/fault.ts';

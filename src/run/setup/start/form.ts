@@ -1,6 +1,6 @@
-import { unsettledSymptoms } from '../../../checker/structure/start/start-symptoms.ts';
 import { formedWithinMs } from '../../../expectations/green-within.ts';
 import { startAllowance } from '../../../expectations/start-allowance.ts';
+import { unsettledSymptoms } from '../../../expectations/start-symptoms.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError, UsageError } from '../../../model/errors.ts';
 import type { StartSymptom } from '../../../model/verdict/symptom.ts';

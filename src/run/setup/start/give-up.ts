@@ -1,7 +1,7 @@
-import { wantsFailure } from '../../../checker/expected-failure.ts';
 import { neverStarts, neverStartsText } from '../../../expectations/never-starts.ts';
 import type { RefusedStartEvent } from '../../../model/event/lifecycle.ts';
 import type { RunEvent } from '../../../model/event.ts';
+import { wantsFailure } from '../../../model/fault-step.ts';
 import { type CheckViolation, liveServerPods } from '../../../topology/state.ts';
 import type { TopologyContext } from '../../context.ts';
 import { timingOf } from '../../watch/fault-timing.ts';

@@ -1,6 +1,6 @@
-import { unreadySymptoms } from '../../../checker/structure/start/start-symptoms.ts';
 import { neverStarts } from '../../../expectations/never-starts.ts';
 import { loadAllowanceMs, startAllowance } from '../../../expectations/start-allowance.ts';
+import { unreadySymptoms } from '../../../expectations/start-symptoms.ts';
 import {
   DeadlineError,
   describeError,

@@ -1,10 +1,10 @@
 import { coverageOf, spansWithin } from '../../../checker/guards/coverage.ts';
 import { isWrongIdentity } from '../../../checker/structure/stall-rules.ts';
-import { unsettledSymptoms } from '../../../checker/structure/start/start-symptoms.ts';
 import { formedWithinMs } from '../../../expectations/green-within.ts';
 import { steadyMs } from '../../../expectations/observation-windows.ts';
 import { readySinceUs } from '../../../expectations/ready-since.ts';
 import { startAllowance } from '../../../expectations/start-allowance.ts';
+import { unsettledSymptoms } from '../../../expectations/start-symptoms.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import type { Violation } from '../../../model/verdict/violation.ts';

@@ -1,4 +1,4 @@
-import { crashSymptom } from '../../../checker/structure/start/start-symptoms.ts';
+import { crashSymptom } from '../../../expectations/start-symptoms.ts';
 import {
   isRateLimited,
   kubeletRetryMs,

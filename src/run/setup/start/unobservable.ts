@@ -1,4 +1,4 @@
-import { replySymptoms } from '../../../checker/structure/start/start-symptoms.ts';
+import { replySymptoms } from '../../../expectations/start-symptoms.ts';
 import { placeOf } from '../../../kube/place.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { PodState } from '../../../model/kube/pod.ts';

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { ascendingOrder, firstFrom, sortNearlySorted } from '../../../../src/checker/ascending.ts';
 import { openLedgers } from '../../../../src/checker/counter/ledgers.ts';
 import {
   buildHistory,
@@ -8,6 +7,7 @@ import {
   isAcknowledged,
 } from '../../../../src/checker/history.ts';
 import { collectOpIds } from '../../../../src/checker/op-ids.ts';
+import { ascendingOrder, firstFrom, sortNearlySorted } from '../../../../src/model/ascending.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 import { request } from '../small-index.ts';
 

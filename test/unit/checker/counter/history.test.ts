@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { ascendingOrder, firstFrom } from '../../../../src/checker/ascending.ts';
 import { openLedgers } from '../../../../src/checker/counter/ledgers.ts';
 import { staleReads } from '../../../../src/checker/counter/stale.ts';
 import { describe as describeOperation, historyOf } from '../../../../src/checker/history.ts';
+import { ascendingOrder, firstFrom } from '../../../../src/model/ascending.ts';
 import type { Operation } from '../../../../src/model/operation.ts';
 
 const operation = (change: Partial<Operation> = {}): Operation => ({

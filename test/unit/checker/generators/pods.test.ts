@@ -1,12 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import {
-  loadEntryText,
   loadedUntilUs,
   unloadedKeys,
   withGeneratorTotals,
 } from '../../../../src/checker/generators.ts';
 import { generatorClockSteps } from '../../../../src/checker/guards/clock-steps.ts';
-import { notReported } from '../../../../src/model/operation.ts';
+import { loadEntryText, notReported } from '../../../../src/model/operation.ts';
 import { at, request, runIndexOf } from '../small-index.ts';
 
 /** Two pods send one request a second each, from 10 s to 19 s. `change` returns null to drop one. */

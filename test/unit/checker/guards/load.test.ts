@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { loadCounts } from '../../../../src/checker/availability/load-counts.ts';
-import { loadFinding, loadNeeds } from '../../../../src/checker/guards/load.ts';
+import { loadFinding } from '../../../../src/checker/guards/load.ts';
 import type { IndexedFault } from '../../../../src/checker/run-index.ts';
 import type { Recovery } from '../../../../src/checker/structure/convergence.ts';
+import { loadNeeds } from '../../../../src/expectations/load-needs.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import { notReported } from '../../../../src/model/operation.ts';
 import { plan, victim } from '../script-plan.ts';

@@ -3,7 +3,7 @@ import {
   crashSymptom,
   replySymptoms,
   unreadySymptoms,
-} from '../../../../src/checker/structure/start/start-symptoms.ts';
+} from '../../../../src/expectations/start-symptoms.ts';
 import type { ContainerState } from '../../../../src/model/kube/pod.ts';
 import type { Symptom } from '../../../../src/model/verdict/symptom.ts';
 import { symptomsInMessage } from '../../../../src/stored/migrate.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { wantsFailure, withExpectedFailure } from '../../../../src/checker/expected-failure.ts';
+import { withExpectedFailure } from '../../../../src/checker/expected-failure.ts';
+import { wantsFailure } from '../../../../src/model/fault-step.ts';
 import { plan } from '../script-plan.ts';
 import { finding } from './small-finding.ts';
 import { inSteps, mustFail } from './small-plan.ts';

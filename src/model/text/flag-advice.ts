@@ -1,5 +1,6 @@
-/** Advice that names a flag which some plans refuse or ignore. */
-import type { Plan } from '../model/plan.ts';
+/** Sentences that point to a flag. Some plans refuse or ignore a flag, and get other advice. */
+import type { Plan } from '../plan.ts';
+import { quantity } from './quantity.ts';
 
 /** A rate that two cores carry for several runs, and that still times an outage well. */
 const modestRate = 60;
@@ -27,4 +28,13 @@ export function moreFaultsAdvice({ faults }: Pick<Plan, 'faults'>): string {
   return faults.steps?.length
     ? 'raise --repetitions (or --failovers, if no plan file lists the steps)'
     : 'raise --failovers';
+}
+
+/** What a finding says when missing data may be no fault of the set-up. */
+export const howToAllow = 'if this data may be lost, as in a cache, add --loss any';
+
+export function leftOutText(done: number, planned: number): string {
+  const left = planned - done;
+  const [were, them] = left === 1 ? ['was', 'it'] : ['were', 'them'];
+  return `${left} of the ${quantity(planned, 'default failover')} ${were} left out, because a check had failed and the set-up had not recovered; --keep-going runs ${them}`;
 }

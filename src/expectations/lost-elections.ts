@@ -1,7 +1,7 @@
-import { formatMs } from '../../model/duration.ts';
-import type { RunEvent } from '../../model/event.ts';
-import { votesNeeded } from '../../model/server-facts.ts';
-import type { SentinelMaster } from '../../model/view.ts';
+import { formatMs } from '../model/duration.ts';
+import type { RunEvent } from '../model/event.ts';
+import { votesNeeded } from '../model/server-facts.ts';
+import type { SentinelMaster } from '../model/view.ts';
 
 /** An election among Sentinels that no candidate won, while the master stayed down. */
 export interface LostElection {

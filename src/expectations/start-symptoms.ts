@@ -1,7 +1,7 @@
-import { lineClass } from '../../../expectations/line-classes.ts';
-import type { ContainerState } from '../../../model/kube/pod.ts';
-import type { StartSymptom } from '../../../model/verdict/symptom.ts';
-import type { Violation } from '../../../model/verdict/violation.ts';
+import type { ContainerState } from '../model/kube/pod.ts';
+import type { StartSymptom } from '../model/verdict/symptom.ts';
+import type { Violation } from '../model/verdict/violation.ts';
+import { lineClass } from './line-classes.ts';
 
 type Crash = Extract<StartSymptom, { kind: 'crash-loop' }>['how'];
 
