@@ -1,3 +1,4 @@
+/** The advice of all causes and warnings together. */
 import type { Anchor } from '../model/event/places.ts';
 import { causes } from './causes/catalogue.ts';
 import { type Advice, type Variant, variants } from './fixes/advice.ts';

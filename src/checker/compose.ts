@@ -1,3 +1,4 @@
+/** From findings to a verdict and its reasons. */
 import type { Report } from '../model/report.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';

@@ -1,3 +1,4 @@
+/** Judges a whole run from its evidence. */
 import type { EventLines } from '../model/application/event-lines/event-lines.ts';
 import type { RouteResult } from '../model/application/routes.ts';
 import type { WorkloadResult } from '../model/application/workload.ts';

@@ -1,3 +1,4 @@
+/** Which checks a fault must pass, by its traits and the plan's claims. */
 import { type RecordedFault, traitsOf } from '../fault/catalogue.ts';
 import type { FaultClass, FaultName } from '../model/fault.ts';
 import { checkTraits } from '../model/verdict/checks.ts';

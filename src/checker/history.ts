@@ -1,3 +1,4 @@
+/** The load's requests, stored in columns. */
 import { ascendingOrder } from '../model/ascending.ts';
 import {
   type Column,

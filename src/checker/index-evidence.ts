@@ -1,3 +1,4 @@
+/** Builds the index that every check reads. */
 import { hostStalls } from '../expectations/host-stall.ts';
 import type { RunEvent } from '../model/event.ts';
 import type { Plan } from '../model/plan.ts';

@@ -1,3 +1,4 @@
+/** The evidence of a run and its index, with the ways to look events up. */
 import type { HostStall } from '../expectations/host-stall.ts';
 import type { StartAllowance } from '../expectations/start-allowance.ts';
 import type { EventLines } from '../model/application/event-lines/event-lines.ts';

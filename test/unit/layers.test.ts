@@ -109,6 +109,64 @@ test('imports only point down the layers', () => {
   expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
 });
 
+/** All that other folders may import. Before you add a file, see whether a listed one has the answer. */
+const publicFiles: Readonly<Record<string, readonly string[]>> = {
+  checker: [
+    'advice-catalogue.ts',
+    'applications/route-results.ts',
+    'applications/routes.ts',
+    'applications/workloads/exempt-clients.ts',
+    'applications/workloads/refusals.ts',
+    'applications/workloads/scope.ts',
+    'applications/workloads/timeline.ts',
+    'availability/failover-statistics.ts',
+    'availability/latencies.ts',
+    'availability/outage/rescued.ts',
+    'availability/scaled-down.ts',
+    'availability/votes.ts',
+    'causes/catalogue.ts',
+    'compare-routes.ts',
+    'compose.ts',
+    'counter/ledgers.ts',
+    'course/course.ts',
+    'data/stalled-read.ts',
+    'diagnostics/servers.ts',
+    'evaluate.ts',
+    'excuses.ts',
+    'expectations.ts',
+    'failover-facts.ts',
+    'fixes/advice.ts',
+    'fixes/fix.ts',
+    'fixes/snippets.ts',
+    'fixes/tailor.ts',
+    'guards/coverage.ts',
+    'history.ts',
+    'index-evidence.ts',
+    'loads/catalogue.ts',
+    'profile/replica-differences.ts',
+    'questions.ts',
+    'run-index.ts',
+    'structure/first-step-clients.ts',
+    'structure/stall-rules.ts',
+    'upgrade-facts.ts',
+    'warnings/catalogue.ts',
+    'warnings/last-save.ts',
+    'warnings/settings.ts',
+  ],
+};
+
+test.each(Object.entries(publicFiles))(
+  'other folders import all the public files of %s/, and no others',
+  (folder, names) => {
+    const isInside = (file: string) => file.startsWith(`${folder}/`);
+    const listed = names.map((name) => `${folder}/${name}`);
+    const entering = own.filter(({ from, to }) => isInside(to) && !isInside(from));
+    const wrong = entering.filter(({ to }) => !listed.includes(to));
+    expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
+    expect(listed.filter((file) => !entering.some(({ to }) => to === file))).toEqual([]);
+  },
+);
+
 /** Highest first. The files directly in `run/` and `checker/` join these folders, or are shared by them. */
 const subfolders: Readonly<Record<string, readonly string[]>> = {
   run: [

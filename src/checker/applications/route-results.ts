@@ -1,3 +1,4 @@
+/** Turns the tries of the clients' routes into the report's rows. */
 import { sameRoute } from '../../expectations/route-changes.ts';
 import {
   isForWrites,

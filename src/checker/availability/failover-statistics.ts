@@ -1,3 +1,4 @@
+/** The statistics of several failovers. */
 import { sum } from '../../model/collections.ts';
 import type { FailoverStatistics, FailoverTrials, Proportion } from '../../model/report.ts';
 import { quantileEstimate, upperBound } from './binomial.ts';

@@ -1,3 +1,4 @@
+/** The latency percentiles of a history. */
 import type { OperationTotals } from '../../model/report.ts';
 import { type History, type OpIndex, outcomeCodes } from '../history.ts';
 

@@ -1,3 +1,4 @@
+/** Finds the clients that an upgrade has scaled down. */
 import type { ScaledDown } from '../../expectations/app-consumers.ts';
 import { workloadNameOf } from '../../model/application/workload.ts';
 import type { RunEvent } from '../../model/event.ts';

@@ -1,3 +1,4 @@
+/** Whether a fault leaves enough votes and candidates for an election. */
 import { traitsOf } from '../../fault/catalogue.ts';
 import { masteredShard, masteredShards } from '../../model/fault.ts';
 import { majorityOf, votesNeeded } from '../../model/server-facts.ts';

@@ -1,3 +1,4 @@
+/** Lists the known causes, and finds the one that explains a failure. */
 import type { Diagnostic, Finding } from '../../model/verdict/finding.ts';
 import { type Fix, noFix } from '../../model/verdict/fix.ts';
 import { applicationChecks } from '../../model/verdict/subject.ts';

@@ -1,3 +1,4 @@
+/** Collects the keys' ledgers from their slices. */
 import { doubled } from '../../model/columns.ts';
 import type { LedgerEvent } from '../../model/event/counter.ts';
 import type { History } from '../history.ts';

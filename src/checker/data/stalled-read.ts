@@ -1,3 +1,4 @@
+/** Whether a host stall explains a refused read. */
 import { formatMs } from '../../model/duration.ts';
 import { stalledDuring, stalledMs, stallText } from '../guards/host-stalls.ts';
 import type { RunIndex } from '../run-index.ts';

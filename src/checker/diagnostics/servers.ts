@@ -1,3 +1,4 @@
+/** What the servers themselves reported as wrong. */
 import { isOfReplica } from '../../expectations/log-lines.ts';
 import type { Span } from '../../model/duration.ts';
 import type { RunEvent } from '../../model/event.ts';

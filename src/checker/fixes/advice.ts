@@ -1,3 +1,4 @@
+/** The form of advice in the catalogues of causes, warnings and lint rules. */
 import type { Anchor } from '../../model/event/places.ts';
 import type { ServerSettings } from '../../model/event/settings.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';

@@ -1,3 +1,4 @@
+/** Fits a catalogue's advice to the set-up of a run. */
 import type { AnchoredPlace, DeclaredFacts, PlacesEvent } from '../../model/event/places.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import { hasChart, isShipped } from '../../model/plan.ts';

@@ -1,3 +1,4 @@
+/** The periods in which nothing proves that the run was watching. */
 import type { Span } from '../../model/duration.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { isLasting, podUidOf } from '../../topology/state.ts';

@@ -1,3 +1,4 @@
+/** Chooses the checker of a workload. */
 import type { Plan } from '../../model/plan.ts';
 import { hasJobs } from '../../model/schema/workloads.ts';
 import type { LoadChecker } from '../load-analysis.ts';

@@ -1,3 +1,4 @@
+/** How a replica differs from the master that it may replace. */
 import type { ServerProfileEvent, SettingName } from '../../model/event/profile.ts';
 import { formatBytes } from '../../model/size.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';

@@ -1,3 +1,4 @@
+/** How the app and the probes did in the first step of an upgrade. */
 import type { Span } from '../../model/duration.ts';
 import { isAcknowledged } from '../history.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';

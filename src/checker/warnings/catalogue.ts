@@ -1,3 +1,4 @@
+/** Lists the warnings, with their fixes. */
 import { warnsOfGaps } from '../../model/provider-traits.ts';
 import { shell } from '../../model/verdict/fix.ts';
 import type { Risk } from '../../model/verdict/warning.ts';

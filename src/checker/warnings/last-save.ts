@@ -1,3 +1,4 @@
+/** The warning about a Deployment's new server that starts before the old one has saved. */
 import type { Finding } from '../../model/verdict/finding.ts';
 import { waitForOldPod } from '../../remedy/storage.ts';
 import { allowsAnyLoss } from '../data/allowed-loss.ts';

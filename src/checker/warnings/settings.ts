@@ -1,3 +1,4 @@
+/** Turns the lint rules that the servers' reported settings break into warnings. */
 import {
   crashRuleId,
   isRunRule,

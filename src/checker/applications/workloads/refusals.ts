@@ -1,3 +1,4 @@
+/** Judges a workload that still logs errors of Redis after the recovery. */
 import { isLoginRefusal, noConnection } from '../../../expectations/workloads/redis-error.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';

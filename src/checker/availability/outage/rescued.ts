@@ -1,3 +1,4 @@
+/** Whether an application must recover before the run releases a fault's victims. */
 import { budgetSlackMs } from '../../../expectations/outage-budget.ts';
 import { traitsOf } from '../../../fault/catalogue.ts';
 import { formatMs } from '../../../model/duration.ts';

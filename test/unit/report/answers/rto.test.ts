@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { survivingGaps } from '../../../../src/checker/availability/outage/surviving-gaps.ts';
-import { longestOutage } from '../../../../src/checker/course/longest-outage.ts';
+import { longestOutage } from '../../../../src/checker/course/course.ts';
 import { evaluate, joinEvidence } from '../../../../src/checker/evaluate.ts';
 import { isAcknowledged } from '../../../../src/checker/history.ts';
 import type { Report } from '../../../../src/model/report.ts';
