@@ -149,6 +149,7 @@ const publicFiles: Readonly<Record<string, readonly string[]>> = {
     'structure/first-step-clients.ts',
     'structure/stall-rules.ts',
     'upgrade-facts.ts',
+    'verdict/second-run.ts',
     'warnings/catalogue.ts',
     'warnings/last-save.ts',
     'warnings/settings.ts',

@@ -30,7 +30,7 @@ export function routeLanesOf(run: RunIndex, faultId: string): RouteLanes {
     const { id } = route.timing;
     const [first = '', ...more] = timedClients(run, fault)
       .filter(({ routes }) => routes.some(({ timing }) => timing?.id === id))
-      .map(({ workload }) => workload.replace(/.*\//, ''));
+      .map(({ workload }) => workload.slice(workload.lastIndexOf('/') + 1));
     const plain = `route of ${first}${more.length > 0 ? ` +${more.length}` : ''}`;
     const name = lanes.has(plain) ? `${plain} (${id})` : plain;
     if (route.gaps) lanes.set(name, route.gaps);

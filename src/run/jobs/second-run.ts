@@ -1,17 +1,17 @@
 /** The second run of a plan. There is never a third. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Plan } from '../../model/plan.ts';
-import type { Report } from '../../model/report.ts';
-import type { RanAgain } from '../../model/suite.ts';
-import { moveOwnFiles, removeOwnFiles } from '../../platform/own-files.ts';
-import { movableFiles } from '../../stored/report-folder.ts';
 import {
   attemptsLeft,
   isUndecidedByStall,
   isWorthSecondRun,
   laterRunSettles,
-} from './second-run-rules.ts';
+} from '../../checker/verdict/second-run.ts';
+import type { Plan } from '../../model/plan.ts';
+import type { Report } from '../../model/report.ts';
+import type { RanAgain } from '../../model/suite.ts';
+import { moveOwnFiles, removeOwnFiles } from '../../platform/own-files.ts';
+import { movableFiles } from '../../stored/report-folder.ts';
 
 interface Ended {
   readonly report: Report;

@@ -17,7 +17,7 @@ import { lostPower, lostZone } from '../../../../src/checker/lost-power.ts';
 import { responsibleFault } from '../../../../src/checker/responsible-fault.ts';
 import { withDoubts } from '../../../../src/checker/verdict/doubts.ts';
 import { isRepeatable, withRepeats } from '../../../../src/checker/verdict/repeats.ts';
-import { isUndecidedByStall, laterRunSettles } from '../../../../src/run/jobs/second-run-rules.ts';
+import { isUndecidedByStall, laterRunSettles } from '../../../../src/checker/verdict/second-run.ts';
 import { victim } from '../script-plan.ts';
 import { at, indexedFault } from '../small-index.ts';
 import { bareIndex, gapAt, span, stallFrom } from '../structure/bare-index.ts';
