@@ -2,6 +2,7 @@ import { asList, asMap, asText, type JsonMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { LivenessCount } from '../model/kube/pod.ts';
 import { isAtLeast } from '../model/kube/version.ts';
+import { graceSecondsOf } from '../model/kube/workload.ts';
 
 /** A liveness probe that has not yet given a result for the current state. */
 export interface PendingProbe {
@@ -46,7 +47,6 @@ export function updateTally(
 /** API defaults (core/v1 Probe), s. */
 const defaultPeriodSeconds = 10;
 const defaultTimeoutSeconds = 1;
-const defaultGraceSeconds = 30;
 const defaultFailureThreshold = 3;
 /** After this many Events about one pod, the kubelet sends one in five minutes (client-go's spam filter). */
 const eventBurst = 25;
@@ -237,8 +237,7 @@ export function failingSeconds(probe: JsonMap): number {
 
 /** How long the kubelet lets a container stop that this probe has failed. The probe's value overrides the pod's. */
 export function graceMs(podSpec: unknown, probe: JsonMap): number {
-  const { terminationGracePeriodSeconds: seconds } = { ...asMap(podSpec), ...probe };
-  return 1000 * (typeof seconds === 'number' ? seconds : defaultGraceSeconds);
+  return 1000 * graceSecondsOf(podSpec, probe);
 }
 
 interface ProbedContainer {

@@ -1,5 +1,6 @@
 import type { AllowanceEvent } from '../model/event/kube.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
+import { replicasOf } from '../model/kube/workload.ts';
 
 /** How long healthy pods may take to be ready according to their manifests, ms. */
 export type StartAllowance = Omit<AllowanceEvent, 'kind'>;
@@ -18,7 +19,6 @@ interface Probe {
 }
 
 interface Workload {
-  readonly replicas?: number;
   readonly minReadySeconds?: number;
   readonly podManagementPolicy?: string;
   readonly template?: { readonly spec?: PodSpec };
@@ -41,7 +41,7 @@ export function startAllowance(workloads: readonly KubeObject[]): StartAllowance
     const spec = (object.spec ?? {}) as Workload;
     const ordered = object.kind === 'StatefulSet' && spec.podManagementPolicy !== 'Parallel';
     const podMs = podReadyMs(spec.template?.spec) + 1000 * (spec.minReadySeconds ?? 0);
-    return { podMs, allMs: podMs * (ordered ? Math.max(1, spec.replicas ?? 1) : 1), ordered };
+    return { podMs, allMs: podMs * (ordered ? Math.max(1, replicasOf(object)) : 1), ordered };
   });
   return {
     podMs: Math.max(0, ...allowances.map(({ podMs }) => podMs)),

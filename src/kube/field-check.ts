@@ -4,6 +4,7 @@ import { didYouMean } from '../model/text/suggestion.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
 import { type ApiField, apiType, apiValues } from './api-schema.ts';
 import { objectError } from './manifest-source.ts';
+import { quantityOf } from './validation/quantity.ts';
 
 /**
  * Checks a value against the API's type: missing fields, wrong types and values that are
@@ -116,19 +117,10 @@ function problem(value: unknown, type: string): string | null {
     case 'intOrText':
       return Number.isInteger(value) || typeof value === 'string' ? null : 'a whole number or text';
     case 'quantity':
-      return isQuantity(value) ? null : 'a quantity such as 250m, 64Mi or 1';
+      return quantityOf(value) !== null ? null : 'a quantity such as 250m, 64Mi or 1';
     default:
       return null;
   }
-}
-
-/** resource.Quantity: a decimal number with a binary or decimal suffix, or an exponent. */
-function isQuantity(value: unknown): boolean {
-  if (typeof value === 'number') return true;
-  return (
-    typeof value === 'string' &&
-    /^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?$/.test(value)
-  );
 }
 
 function wrongType(object: KubeObject, path: YamlPath, value: unknown, expected: string): Error {

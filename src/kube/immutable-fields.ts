@@ -1,5 +1,6 @@
 /** Which updates of an object the API server refuses. */
 import { asMap, isMap, type JsonMap, valueAt } from '../model/json-value.ts';
+import { defaultGraceSeconds } from '../model/kube/workload.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
 import { quantityOf } from './validation/quantity.ts';
 
@@ -65,7 +66,7 @@ const defaults: JsonMap = {
   completions: 1,
   dnsPolicy: 'ClusterFirst',
   schedulerName: 'default-scheduler',
-  terminationGracePeriodSeconds: 30,
+  terminationGracePeriodSeconds: defaultGraceSeconds,
   terminationMessagePath: '/dev/termination-log',
   terminationMessagePolicy: 'File',
   protocol: 'TCP',

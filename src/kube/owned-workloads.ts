@@ -2,6 +2,7 @@
 import { asList, asMap, isMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { isPodOf } from '../model/kube/pod.ts';
+import { replicasOf } from '../model/kube/workload.ts';
 import { objectName } from './manifest-source.ts';
 import { podState } from './pod-state.ts';
 import { isCustomResource } from './scope.ts';
@@ -75,7 +76,7 @@ export function isAtRest({ object, pods }: OwnedWorkload): boolean {
   if (!pods.map(podState).every(({ ready, terminating }) => ready && !terminating)) return false;
   if (object === null) return true;
   const { observedGeneration, updatedReplicas = 0 } = asMap(object.status);
-  const { replicas = 1 } = asMap(object.spec);
+  const replicas = replicasOf(object);
   return (
     observedGeneration === object.metadata.generation &&
     pods.length === replicas &&

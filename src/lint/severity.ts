@@ -1,4 +1,6 @@
 /** The severities that depend on the set-up. Where the manifests do not decide, it is a warning. */
+
+import { graceSecondsOf } from '../model/kube/workload.ts';
 import { crlfFiles } from '../source/render/crlf-scripts.ts';
 import {
   ephemeralFolder,
@@ -106,7 +108,7 @@ export const whenPauseIsLong: ConditionalSeverity = {
     const seconds = Math.min(
       Math.max(0, ...sleeps.map(({ words }) => Number(words[1]))),
       pause ? Number(pause[1]) / 1000 : Number.POSITIVE_INFINITY,
-      Number(container.pod.terminationGracePeriodSeconds ?? 30),
+      graceSecondsOf(container.pod),
     );
     return sentinels.length > 0 && seconds >= longPauseSeconds;
   },

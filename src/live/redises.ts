@@ -3,6 +3,7 @@
 import { operatorOwner } from '../kube/owned-workloads.ts';
 import { podState } from '../kube/pod-state.ts';
 import { containersOf } from '../kube/resolved/pod.ts';
+import { memoryLimitBytes } from '../kube/validation/quantity.ts';
 import { sum } from '../model/collections.ts';
 import type { AnnouncedEvent } from '../model/event/servers.ts';
 import { asList, asMap, valueAt } from '../model/json-value.ts';
@@ -15,7 +16,6 @@ import { podOf } from '../source/parts/redis-service.ts';
 import { linkedServers, type ServerGroup } from '../source/parts/server-groups.ts';
 import { selectorOf } from '../source/parts/setup-selector.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
-import { memoryLimitBytes } from '../source/server/facts.ts';
 import { recognise } from '../topology/catalogue.ts';
 import { isName } from '../topology/host.ts';
 import { advance, answersIn, emptyWorld, isLasting, type WorldState } from '../topology/state.ts';
@@ -42,7 +42,7 @@ export function serversIn(
         containersOf(objects, object).flatMap((one) => {
           const port = ports.get(`${workload.metadata.name}/${one.name}`);
           if (port === undefined) return [];
-          const limit = { memoryLimitBytes: memoryLimitBytes(one) || null };
+          const limit = { memoryLimitBytes: memoryLimitBytes(one.spec) || null };
           return { kind, object, pod, workload, container: one.name, port, ...limit };
         }),
       );

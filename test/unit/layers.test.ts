@@ -382,6 +382,36 @@ test("only kube/resolved/ reads a container's variables and mounts", () => {
   );
 });
 
+/** The API server's default for `replicas` or a grace period, as a fallback or as a constant. */
+const suppliesWorkloadDefault =
+  /\breplicas('\]\))?\s+(\?\?|\|\|) 1\b|[{,] replicas = 1\b|[gG]race\w*Seconds\w*\)?(\s+\?\?|\s+\|\||,| =|:)\s+30\b/;
+
+test.each([
+  ['Number(asMap(spec).replicas ?? 1)', true],
+  ["valueAt(spec, ['replicas']) ?? 1", true],
+  ['const { template, replicas = 1 } = spec;', true],
+  ['pod.terminationGracePeriodSeconds ??\n  30', true],
+  ['numberOr(pod.terminationGracePeriodSeconds, 30)', true],
+  ['const defaultGraceSeconds = 30;', true],
+  ['status.replicas ?? 0', false],
+  ['{ replicas: 1, terminationGracePeriodSeconds: 2 }', false],
+])("%s supplies a workload's default: %s", (code, supplies) => {
+  expect(suppliesWorkloadDefault.test(code)).toBe(supplies);
+});
+
+test("one file supplies the defaults of a workload's replicas and grace period", () => {
+  // The embedded agent has the controllers and the kubelet, which read typed objects of their own.
+  expect(readersOf(/^(?!provider\/embedded\/agent\/)/, suppliesWorkloadDefault)).toEqual([
+    'model/kube/workload.ts',
+  ]);
+});
+
+test('one file parses quantities and rounds them to bytes', () => {
+  expect(readersOf(/./, /\[KMGT?P?E?\]i\||\/ oneUnit\b|\boneUnit\)\)/)).toEqual([
+    'kube/validation/quantity.ts',
+  ]);
+});
+
 test('only logins, routes and the search for clients reveal a variable from a Secret', () => {
   expect(readersOf(/^(source|lint|init)\//, /\breveal(ed\w+)?\(/)).toEqual([
     'lint/replaced-address.ts',

@@ -1,6 +1,7 @@
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs, momentText } from '../../model/duration.ts';
 import type { PodState } from '../../model/kube/pod.ts';
+import { defaultGraceSeconds } from '../../model/kube/workload.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Risk } from '../../model/verdict/warning.ts';
 import { livePods, liveServerPods } from '../../topology/state.ts';
@@ -273,7 +274,10 @@ function isKilledForItsWait(
 ): boolean {
   if (kind !== 'killed' || !traitsOf(fault).startsWithoutDns || fault.releasedUs === null)
     return false;
-  return atUs <= fault.releasedUs + (deleted?.graceSeconds ?? 30) * 1e6 + startAfterWaitUs;
+  return (
+    atUs <=
+    fault.releasedUs + (deleted?.graceSeconds ?? defaultGraceSeconds) * 1e6 + startAfterWaitUs
+  );
 }
 
 /** For the script to go on, and for the kubelet to report the kill, µs. */

@@ -1,6 +1,7 @@
 import { UnfitTargetError } from '../../model/errors.ts';
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
 import { asMap } from '../../model/json-value.ts';
+import { replicasOf as podsOf } from '../../model/kube/workload.ts';
 import type { WorldState } from '../../topology/state.ts';
 import type { Choice, Fault } from '../fault.ts';
 import { allTargets, everyServer, replicasOf } from '../targets.ts';
@@ -20,7 +21,7 @@ export const reusedAddress: Fault = {
       ({ kind, spec }) =>
         kind === 'StatefulSet' &&
         asMap(spec).podManagementPolicy !== 'Parallel' &&
-        (asMap(spec).replicas ?? 1) !== 1,
+        podsOf({ spec }) !== 1,
     );
     return ordered
       ? `needs podManagementPolicy Parallel, because StatefulSet ${ordered.metadata.name} starts no pod after one that is kept down`

@@ -1,4 +1,5 @@
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 import type { DisturbanceProof } from '../../provider/disturbance.ts';
 import type { Provider } from '../../provider/provider.ts';
 import type { Fault } from '../fault.ts';
@@ -6,7 +7,6 @@ import { halfTimeoutMs } from '../node/disturb.ts';
 import { aimedMaster } from '../targets.ts';
 
 interface WorkloadSpec {
-  readonly replicas?: number;
   readonly selector?: { readonly matchLabels?: Readonly<Record<string, string>> };
 }
 
@@ -36,7 +36,7 @@ export const scale: Fault = {
     const [workload] = workloads;
     if (!workload) return [];
     const spec = (workload.spec ?? {}) as WorkloadSpec;
-    const replicas = spec.replicas ?? 1;
+    const replicas = replicasOf(workload);
     await provider.apply([{ ...workload, spec: { ...spec, replicas: replicas + 1 } }], signal);
     return [
       {

@@ -78,7 +78,10 @@ export function memoryOf({ facts }: Side, directives: readonly OldDirective[]): 
   const written = directives.findLast(({ name }) => name === 'maxmemory')?.words[0];
   const maxmemory = facts.maxmemoryBytes ?? configBytes(written ?? '');
   const limitMib = Math.ceil((facts.memoryLimitBytes ?? 0) / mebibyte);
-  const maxmemoryMib = Math.ceil(maxmemory ? maxmemory / mebibyte : (limitMib || 512) / 2);
+  // A limit such as `256m`, which is one byte, says nothing of the data.
+  const maxmemoryMib = Math.ceil(
+    maxmemory ? maxmemory / mebibyte : (limitMib > 1 ? limitMib : 512) / 2,
+  );
   const isNewlyBounded = !maxmemory;
   return { maxmemoryMib, limitMib: Math.max(limitMib, 2 * maxmemoryMib), isNewlyBounded };
 }

@@ -1,3 +1,5 @@
+import { valueAt } from '../../model/json-value.ts';
+
 /**
  * A resource.Quantity as an exact number of thousandths, so that `1Gi` and `1024Mi` are equal.
  * Smaller fractions are rounded up (core/v1 SetDefaults_ResourceList). Null when it is not a
@@ -6,7 +8,8 @@
 export function quantityOf(value: unknown): bigint | null {
   const text = typeof value === 'number' ? plain(value) : value;
   if (typeof text !== 'string') return null;
-  const match = /^([+-]?)(\d*)\.?(\d*)([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?$/.exec(text);
+  // The API server trims the text before it parses it.
+  const match = /^([+-]?)(\d*)(?:\.(\d*))?([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?$/.exec(text.trim());
   const [, sign = '', whole = '', fraction = '', suffix = ''] = match ?? [];
   if (!match || whole + fraction === '') return null;
   const [factor, exponent] = scaleOf(suffix);
@@ -18,6 +21,16 @@ export function quantityOf(value: unknown): bigint | null {
       ? digits * 10n ** BigInt(Math.min(power, 60))
       : roundUp(digits, 10n ** BigInt(-power));
   return sign === '-' ? -thousandths : thousandths;
+}
+
+/** Whole bytes, rounded up as Kubernetes does, so `256m` is 1. It is 0 without a quantity. */
+export function bytesOf(value: unknown): number {
+  return Number(roundUp(quantityOf(value) ?? 0n, oneUnit));
+}
+
+/** 0 without a limit. */
+export function memoryLimitBytes(containerSpec: unknown): number {
+  return bytesOf(valueAt(containerSpec, ['resources', 'limits', 'memory']));
 }
 
 /**

@@ -1,11 +1,12 @@
 import { largestShareOfEmptyMib } from '../../expectations/capacity.ts';
 import { below } from '../../kube/resolved/origin.ts';
+import { memoryLimitBytes } from '../../kube/validation/quantity.ts';
 import { supplyText } from '../../model/event/settings.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import { configBytes } from '../../model/server-facts.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
 import * as remedies from '../../remedy/remedies.ts';
-import { maxmemoryBytes, memoryLimitBytes } from '../../source/server/facts.ts';
+import { maxmemoryBytes } from '../../source/server/facts.ts';
 import { isInStart, suppliesOf } from '../../source/server/supplied.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
@@ -19,7 +20,7 @@ const sampleMib = 256;
 const limitPath = ['resources', 'limits', 'memory'];
 
 function limitBytes({ container }: Subject): number {
-  return memoryLimitBytes(container);
+  return memoryLimitBytes(container.spec);
 }
 
 export function shardsOf({ isCluster, replicas }: Subject): number {

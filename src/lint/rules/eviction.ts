@@ -7,6 +7,7 @@ import { sum } from '../../model/collections.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import type { LintRule } from '../rule.ts';
 import { objectsAround } from '../subject.ts';
@@ -79,7 +80,7 @@ function coveredPods({ spec }: KubeObject, objects: readonly KubeObject[]): numb
       const labels = asMap(valueAt(object, [...path, 'metadata', 'labels']));
       if (!matchesSelector(asMap(spec).selector, labels)) return 0;
       const isOpen = object.kind === 'DaemonSet' || scaled.has(object.metadata.name);
-      return isOpen ? manyPods : Number(asMap(object.spec).replicas ?? 1);
+      return isOpen ? manyPods : replicasOf(object);
     }),
   );
 }

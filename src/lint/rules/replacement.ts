@@ -2,11 +2,11 @@
 
 import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
 import { below } from '../../kube/resolved/origin.ts';
+import { memoryLimitBytes } from '../../kube/validation/quantity.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { chartContent, subchartFiles } from '../../source/helm/chart-content.ts';
 import { podLabelsOf } from '../../source/select/object-facts.ts';
-import { memoryLimitBytes } from '../../source/server/facts.ts';
 import { hasDataVolume, mayPersist } from '../../source/server/persistence.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { dataClaims, folderInClaim, isRenamed, sharedClaim } from '../predecessors.ts';
@@ -66,7 +66,7 @@ export const lowerDurability = replacementCheck((server, old) => {
 });
 
 export const lowerMemoryLimit = replacementCheck(({ container }, old) => {
-  const [from, to] = [memoryLimitBytes(old.container), memoryLimitBytes(container)];
+  const [from, to] = [memoryLimitBytes(old.container.spec), memoryLimitBytes(container.spec)];
   if (to === 0 || (from !== 0 && to >= from)) return null;
   const path = ['resources', 'limits', 'memory'];
   return {

@@ -2,7 +2,7 @@ import { advisedClaimGib, diskNeed } from '../../expectations/claim-size.ts';
 import { mountAt } from '../../kube/resolved/mounts.ts';
 import type { Origin } from '../../kube/resolved/origin.ts';
 import { below } from '../../kube/resolved/origin.ts';
-import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
+import { bytesOf, quantityOf } from '../../kube/validation/quantity.ts';
 import { fieldAt, valueAt } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
 import { raisedLimit } from '../../remedy/pod.ts';
@@ -66,7 +66,7 @@ export const resourceRules: readonly LintRule[] = [
       const claim = dataClaimOf(server);
       if (claim === null) return null;
       const origin = below(claim, 'spec', 'resources', 'requests', 'storage');
-      const claimBytes = Number((quantityOf(valueIn(origin)) ?? 0n) / oneUnit);
+      const claimBytes = bytesOf(valueIn(origin));
       const persistence = { appendOnly: aof === 'yes', snapshots };
       const { peakBytes } = diskNeed(maxBytes, persistence);
       if (claimBytes === 0 || peakBytes <= claimBytes) return null;
@@ -88,7 +88,7 @@ export const resourceRules: readonly LintRule[] = [
     of: 'sentinel',
     check({ container }) {
       const origin = below(container.origin, 'resources', 'limits', 'cpu');
-      const millicores = Number(((quantityOf(valueIn(origin)) ?? 0n) * 1000n) / oneUnit);
+      const millicores = Number(quantityOf(valueIn(origin)) ?? 0n);
       if (millicores === 0 || millicores >= minSentinelMillicores) return null;
       const probes = ['livenessProbe', 'readinessProbe'];
       if (!probes.some((probe) => valueAt(container.spec, [probe, 'exec']))) return null;

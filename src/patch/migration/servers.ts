@@ -1,7 +1,8 @@
 /** The servers of a set-up, each before and after a patch. */
-import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
+import { bytesOf } from '../../kube/validation/quantity.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { serversUnderTest } from '../../source/places.ts';
@@ -66,9 +67,9 @@ function sideOf(server: Server | null, objects: readonly KubeObject[]): Side | n
 }
 
 /** The total storage that the claims of the server's pods request. */
-export function claimBytes({ claims, facts }: Side): number {
-  const sizes = [...claims.values()].map(
-    (spec) => quantityOf(valueAt(spec, ['resources', 'requests', 'storage'])) ?? 0n,
+export function claimBytes({ claims, server }: Side): number {
+  const sizes = [...claims.values()].map((spec) =>
+    bytesOf(valueAt(spec, ['resources', 'requests', 'storage'])),
   );
-  return (facts.replicas ?? 1) * Number(sizes.reduce((sum, size) => sum + size, 0n) / oneUnit);
+  return replicasOf(server.workload) * sizes.reduce((sum, size) => sum + size, 0);
 }

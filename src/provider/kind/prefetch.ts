@@ -4,6 +4,7 @@ import { parseImageName } from '../../kube/image-name.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 
 const controlPlaneTaint = 'node-role.kubernetes.io/control-plane';
 
@@ -29,8 +30,8 @@ export function imagesByNode(
     const logsIn =
       asList(pod.imagePullSecrets).length > 0 ||
       accountsWithSecret.includes(String(pod.serviceAccountName ?? 'default'));
-    const { replicas = 1, suspend } = asMap(object.spec);
-    const pods = object.kind === 'CronJob' || suspend === true ? 0 : Number(replicas);
+    const { suspend } = asMap(object.spec);
+    const pods = object.kind === 'CronJob' || suspend === true ? 0 : replicasOf(object);
     const tolerates = asList(pod.tolerations).some((one) => asMap(one).key === controlPlaneTaint);
     for (const container of [...asList(pod.initContainers), ...asList(pod.containers)]) {
       const { image, imagePullPolicy } = asMap(container);

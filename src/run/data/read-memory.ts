@@ -1,5 +1,5 @@
 import type { Memory, ShardMemory } from '../../expectations/capacity.ts';
-import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
+import { memoryLimitBytes } from '../../kube/validation/quantity.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import { parseInfo } from '../../redis/info.ts';
@@ -43,10 +43,7 @@ export async function shardMemoryOf(
 
 interface PodTemplate extends KubeObject {
   readonly spec: {
-    readonly containers?: readonly {
-      readonly name: string;
-      readonly resources?: { readonly limits?: { readonly memory?: unknown } };
-    }[];
+    readonly containers?: readonly { readonly name: string }[];
   };
 }
 
@@ -60,5 +57,5 @@ function containerLimitBytes({ setup, recorder, plan }: TopologyContext, { uid }
   const { template } = workload.spec as { readonly template: PodTemplate };
   const name = plan.setup.container ?? redisContainer(template)?.name;
   const container = template.spec.containers?.find((one) => one.name === name);
-  return Number((quantityOf(container?.resources?.limits?.memory) ?? 0n) / oneUnit);
+  return memoryLimitBytes(container);
 }

@@ -7,13 +7,13 @@ import {
 } from '../../expectations/log-lines.ts';
 import type { DiagnosticEvent } from '../../model/event/diagnostics.ts';
 import type { RunEvent } from '../../model/event.ts';
-import { asMap } from '../../model/json-value.ts';
 import {
   type ContainerState,
   type PodState,
   runningInit,
   workloadOf,
 } from '../../model/kube/pod.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
 import { isSilentIn, type WorldState } from '../../topology/state.ts';
 import type { RunContext } from '../context.ts';
@@ -197,7 +197,7 @@ function workloadsLackingPods({ setup, recorder }: ExcerptContext): readonly str
   return [...workloadsOf(setup, 'redis'), ...workloadsOf(setup, 'others')]
     .filter(
       ({ metadata, spec }) =>
-        present.filter((name) => name === metadata.name).length < Number(asMap(spec).replicas ?? 1),
+        present.filter((name) => name === metadata.name).length < replicasOf({ spec }),
     )
     .map(({ metadata }) => metadata.name);
 }

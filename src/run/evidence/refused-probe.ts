@@ -2,6 +2,7 @@
 import { podSpecOf } from '../../kube/resolved/objects.ts';
 import { asMap } from '../../model/json-value.ts';
 import { type PodState, workloadOf } from '../../model/kube/pod.ts';
+import { graceSecondsOf } from '../../model/kube/workload.ts';
 import { exporterPorts } from '../../source/parts/exporters.ts';
 import { serversUnderTest } from '../../source/places.ts';
 import { mayRepair } from '../../source/server/repairs.ts';
@@ -11,8 +12,6 @@ import type { KubeEvent } from '../setup/start/kube-events.ts';
 /** In the words of the kubelet, of redis-cli and of the embedded provider. */
 const refusal =
   /([\w.]+|\[[\w:]+\]):(\d+):(?: connect:)? connection refused|ECONNREFUSED ([\w.:]+):(\d+)/i;
-/** core/v1 DefaultTerminationGracePeriodSeconds. */
-const defaultGraceSeconds = 30;
 
 /** The `refused` of a `liveness-restarts` event; null unless every failed attempt met that port. */
 export function refusedProbe(
@@ -46,13 +45,10 @@ export function refusedProbe(
   // A hook delays SIGTERM, and a script may ignore it. The server itself ends with 0 at once.
   const { lifecycle, livenessProbe } = server.container.spec;
   const exit = pod.containers.find(({ name }) => name === container)?.lastExit;
-  const graceSeconds =
-    asMap(livenessProbe).terminationGracePeriodSeconds ??
-    podSpecOf(server.workload).terminationGracePeriodSeconds ??
-    defaultGraceSeconds;
+  const graceSeconds = graceSecondsOf(podSpecOf(server.workload), livenessProbe);
   return {
     port,
-    lingerMs: asMap(lifecycle).preStop || exit?.exitCode !== 0 ? Number(graceSeconds) * 1000 : 0,
+    lingerMs: asMap(lifecycle).preStop || exit?.exitCode !== 0 ? graceSeconds * 1000 : 0,
   };
 }
 

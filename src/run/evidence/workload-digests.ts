@@ -9,7 +9,7 @@ import {
   podFields,
 } from '../../kube/owned-workloads.ts';
 import { isCustomResource } from '../../kube/scope.ts';
-import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
+import { bytesOf } from '../../kube/validation/quantity.ts';
 import type { FieldDigests, WorkloadDigests } from '../../model/event/settings.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { sha256 } from '../../platform/sha256.ts';
@@ -48,7 +48,7 @@ export function workloadDigests(
   };
   const digestsOf = ([path, value]: readonly [string, string]): [string, FieldDigests] => {
     if (isClaimSize(path)) {
-      const bytes = String((quantityOf(value) ?? 0n) / oneUnit);
+      const bytes = String(bytesOf(value));
       return [portable(path), [bytes, bytes]];
     }
     // The digest of a password could be guessed.

@@ -9,6 +9,7 @@ import { InfrastructureError } from '../../model/errors.ts';
 import type { RestartedCanary } from '../../model/event/data.ts';
 import type { FaultTarget } from '../../model/fault.ts';
 import { stepsOf } from '../../model/fault-step.ts';
+import { defaultGraceSeconds } from '../../model/kube/workload.ts';
 import { parseInfo } from '../../redis/info.ts';
 import type { Expectation } from '../../topology/topology.ts';
 import type { TopologyContext } from '../context.ts';
@@ -29,8 +30,8 @@ const id = 'restart';
 const newer = 'newer than the backup';
 const settleMs = 10_000;
 const stableMs = 3000;
-/** Kubernetes' default. A frozen sidecar would use up a longer one, and the data is saved beforehand. */
-const graceSeconds = 30;
+/** A frozen sidecar would use up a longer grace period, and the data is saved beforehand. */
+const graceSeconds = defaultGraceSeconds;
 const freezeMs = 900_000;
 
 /**

@@ -8,6 +8,7 @@ import type { PhaseName } from '../../model/event/lifecycle.ts';
 import { masteredShards } from '../../model/fault.ts';
 import { type FaultStep, overlappingNumbers, stepOfNumber } from '../../model/fault-step.ts';
 import { asMap } from '../../model/json-value.ts';
+import { graceSecondsOf } from '../../model/kube/workload.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
 import { livePods, liveServerPods } from '../../topology/state.ts';
 import { NoFaultTarget, type TopologyContext } from '../context.ts';
@@ -134,13 +135,7 @@ async function awaitTrigger(
   const targets = earlier.flatMap((one) => one.targets);
   const timing = timingOf(context, targets);
   const graceMs =
-    1000 *
-    Math.max(
-      0,
-      ...workloadsOf(setup).map((one) =>
-        Number(podSpecOf(one).terminationGracePeriodSeconds ?? 30),
-      ),
-    );
+    1000 * Math.max(0, ...workloadsOf(setup).map((one) => graceSecondsOf(podSpecOf(one))));
   if (when === 'gone') {
     await until(graceMs + timing.recoveryMs, () => notHit(recorder.events, earlier));
   } else if (when === 'promoted') {

@@ -5,6 +5,7 @@ import { UsageError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import { isUsersCluster, providerTraits } from '../../model/provider-traits.ts';
 import { podOf } from '../../source/parts/redis-service.ts';
@@ -46,7 +47,7 @@ function needsOf({ load }: Plan, setup: Deployed): { cores: number; bytes: numbe
 
 function containersOf(workloads: readonly KubeObject[]): number {
   return workloads.reduce((sum, workload) => {
-    const pods = Number(asMap(workload.spec).replicas ?? 1);
+    const pods = replicasOf(workload);
     return sum + pods * asList(asMap(podOf(workload).spec).containers).length;
   }, 0);
 }

@@ -1,10 +1,11 @@
 import { failingSeconds, fatalSilenceMs } from '../../expectations/liveness.ts';
 import { containersIn, type DeclaredContainer } from '../../kube/resolved/containers.ts';
 import { claimOf, mountAt, mountsOf } from '../../kube/resolved/mounts.ts';
-import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
+import { bytesOf, memoryLimitBytes } from '../../kube/validation/quantity.ts';
 import type { ContainerLimits, ProbeLimit } from '../../model/event/profile.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { graceSecondsOf } from '../../model/kube/workload.ts';
 
 /** A file that a ConfigMap or Secret gives the pod. */
 interface Script {
@@ -21,14 +22,13 @@ export function containerLimits(
 ): Omit<ContainerLimits, 'simulated'> {
   const containers = containersIn(pod);
   const container = containers.find(({ name, role }) => role === 'main' && name === containerName);
-  const { resources, startupProbe, livenessProbe } = container?.spec ?? {};
-  const limit = quantityOf(asMap(asMap(resources).limits).memory);
+  const { startupProbe, livenessProbe } = container?.spec ?? {};
   const mount = container && dataFolder && mountAt({ mounts: mountsOf(container) }, dataFolder);
   const dataClaim = mount ? claimOf(mount) : null;
   const owners = containers.filter((one) => one === container || one.role !== 'main');
   return {
-    memoryLimitBytes: limit ? Number(limit / oneUnit) : null,
-    graceMs: 1000 * numberOr(asMap(pod.spec).terminationGracePeriodSeconds, 30),
+    memoryLimitBytes: memoryLimitBytes(container?.spec) || null,
+    graceMs: 1000 * graceSecondsOf(pod.spec),
     startupProbe: probeLimit(startupProbe, scripts),
     livenessProbe: probeLimit(livenessProbe, scripts),
     dataClaim,
@@ -39,12 +39,7 @@ export function containerLimits(
 /** The size of a claim's volume, which may be larger than what the claim requests. */
 export function claimBytes({ spec, status }: KubeObject): number | null {
   const requested = asMap(asMap(asMap(spec).resources).requests).storage;
-  const size = quantityOf(asMap(asMap(status).capacity).storage ?? requested);
-  return size ? Number(size / oneUnit) : null;
-}
-
-function numberOr(value: unknown, fallback: number): number {
-  return typeof value === 'number' ? value : fallback;
+  return bytesOf(asMap(asMap(status).capacity).storage ?? requested) || null;
 }
 
 /** Whether a container can make a claim writable that belongs to root, as a new disk does. */
@@ -62,7 +57,7 @@ function probeLimit(value: unknown, scripts: readonly Script[]): ProbeLimit | nu
   const probe = asMap(value);
   return {
     silenceMs: fatalSilenceMs(probe),
-    delayMs: 1000 * numberOr(probe.initialDelaySeconds, 0),
+    delayMs: 1000 * (Number(probe.initialDelaySeconds) || 0),
     failingMs: 1000 * failingSeconds(probe),
     whileLoading: resultWhileLoading(probe, scripts),
   };

@@ -4,6 +4,7 @@ import { objectName, positionOf } from '../../kube/manifest-source.ts';
 import { UsageError } from '../../model/errors.ts';
 import { valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 
 /** How many pods the workloads have; null where the nodes, an autoscaler or an operator decide. */
 export function declaredPodCount(
@@ -16,10 +17,6 @@ export function declaredPodCount(
     names.includes(valueAt(object, ['spec', 'scaleTargetRef', 'name']));
   if (workloads.some(({ kind }) => kind === 'DaemonSet') || objects.some(mayAddPods)) return null;
   return workloads.reduce((sum, workload) => sum + replicasOf(workload), 0);
-}
-
-function replicasOf({ spec }: KubeObject): number {
-  return Number(valueAt(spec, ['replicas']) ?? 1);
 }
 
 /** The most that a cluster is meant to have; `replicas` may be any number in a manifest. */

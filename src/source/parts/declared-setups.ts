@@ -2,8 +2,8 @@ import { objectName } from '../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { UsageError } from '../../model/errors.ts';
-import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isConfiguredWith } from '../routes/hosts.ts';
 import { likelyLines } from '../server/likely.ts';
@@ -101,10 +101,6 @@ function namedServers(
   const hosts = redis.map((server) => hostNamesOf(objects, server));
   return (workload) =>
     redis.filter((_, index) => isConfiguredWith(objects, workload, hosts[index] ?? []));
-}
-
-function replicasOf({ spec }: KubeObject): number {
-  return Number(asMap(spec).replicas ?? 1);
 }
 
 function sizeOf(group: Group): number {

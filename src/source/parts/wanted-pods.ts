@@ -4,6 +4,7 @@ import { isCustomResource } from '../../kube/scope.ts';
 import { argoHookTypes } from '../../kube/sync-annotations.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 import { liveServerPods, type WorldState } from '../../topology/state.ts';
 import { isPlainImage } from '../server/images.ts';
 import { probeFields } from '../server/probe-facts.ts';
@@ -20,10 +21,7 @@ type Deployed = Pick<Setup, 'objects' | 'selector'>;
 
 /** How many pods the manifests ask for: the sum of their workloads' replicas (by default 1). */
 export function wantedPods(setup: Deployed, part: 'redis' | 'others'): number {
-  return workloadsOf(setup, part).reduce(
-    (sum, { spec }) => sum + ((spec as { replicas?: number }).replicas ?? 1),
-    0,
-  );
+  return workloadsOf(setup, part).reduce((sum, one) => sum + replicasOf(one), 0);
 }
 
 /** The workloads of the Redis pods, or those of all other pods. */
@@ -113,7 +111,7 @@ export function missingPods(
   return objects.flatMap(({ kind, metadata: { name }, spec }) => {
     const isServer = ['redis', 'sentinel'].includes(existing?.get(name) ?? 'other');
     if (!isServer || !['StatefulSet', 'Deployment', 'ReplicaSet'].includes(kind)) return [];
-    const wanted = (spec as { replicas?: number }).replicas ?? 1;
+    const wanted = replicasOf({ spec });
     const live = liveServerPods(world).filter((pod) => workloadOf(pod) === name).length;
     return live >= wanted ? [] : [`${kind} ${name} asks for ${wanted} pods, but there are ${live}`];
   });

@@ -4,6 +4,7 @@ import { indexOf } from '../../kube/resolved/objects.ts';
 import { phasesOf } from '../../kube/sync-annotations.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 import type {
   PodAffinityTerm,
   SpreadConstraint,
@@ -63,9 +64,9 @@ export function podsOf(workload: KubeObject): PlannedPod[] {
   const spec = asMap(template.spec);
   if (spec.nodeName || (spec.schedulerName || 'default-scheduler') !== 'default-scheduler')
     return [];
-  const { replicas, ordinals } = asMap(workload.spec);
+  const { ordinals } = asMap(workload.spec);
   const hostPorts = hostPortsOf(spec);
-  return Array.from({ length: Math.min(Number(replicas ?? 1), maxReplicas) }, (_, index) => ({
+  return Array.from({ length: Math.min(replicasOf(workload), maxReplicas) }, (_, index) => ({
     workload,
     hostPorts,
     spec,

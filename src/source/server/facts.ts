@@ -3,9 +3,10 @@ import { isPersistent, mountAt } from '../../kube/resolved/mounts.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { fieldOf } from '../../kube/resolved/value.ts';
 import { portNumber, portsOf } from '../../kube/service-ports.ts';
-import { oneUnit, quantityOf } from '../../kube/validation/quantity.ts';
+import { memoryLimitBytes } from '../../kube/validation/quantity.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { graceSecondsOf, replicasOf } from '../../model/kube/workload.ts';
 import {
   configBytes,
   type DataFacts,
@@ -81,11 +82,11 @@ export function factsOf(
             isPersistent: isPersistent(container, nodesConf),
             isRewritten: addressRewrites(server).length > 0,
           },
-    memoryLimitBytes: memoryLimitBytes(container) || null,
+    memoryLimitBytes: memoryLimitBytes(container.spec) || null,
     maxmemoryBytes: maxmemoryBytes(server) || null,
     runAs: { user: idOf(container, 'runAsUser'), group: idOf(container, 'runAsGroup') },
     spreadKeys: spreadKeysOf(container.pod),
-    gracePeriodSeconds: Number(container.pod.terminationGracePeriodSeconds ?? 30) || 0,
+    gracePeriodSeconds: graceSecondsOf(container.pod),
     setsNdots: asList(asMap(container.pod.dnsConfig).options).some(
       (one) => asMap(one).name === 'ndots',
     ),
@@ -119,11 +120,6 @@ export function factsOf(
   };
 }
 
-/** 0 without a limit. */
-export function memoryLimitBytes({ spec }: Container): number {
-  return Number((quantityOf(valueAt(spec, ['resources', 'limits', 'memory'])) ?? 0n) / oneUnit);
-}
-
 /** Null when the limit is not known. */
 export function maxmemoryBytes(server: Server): number | null {
   return configBytes(settingValue(server, 'maxmemory', '0') ?? '');
@@ -153,10 +149,9 @@ function claimNames({ container, workload }: Server): readonly string[] {
   );
   const volumes = asList(container.pod.volumes).filter((one) => asMap(one).persistentVolumeClaim);
   // Several pods would share a claim that is not made from a template.
-  return [
-    ...templates,
-    ...(Number(asMap(workload.spec).replicas ?? 1) === 1 ? volumes : []),
-  ].flatMap((one) => plainWord(asMap(one).name) ?? []);
+  return [...templates, ...(replicasOf(workload) === 1 ? volumes : [])].flatMap(
+    (one) => plainWord(asMap(one).name) ?? [],
+  );
 }
 
 function claimsOf(server: Server): readonly string[] {

@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { type Container, containersOf } from '../../kube/resolved/pod.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 import { isPlainImage } from './images.ts';
 import {
   launchesIn,
@@ -190,7 +191,7 @@ function modelsOf(
     return {
       kind,
       workload,
-      replicas: workload.kind === 'DaemonSet' ? null : Number(asMap(workload.spec).replicas ?? 1),
+      replicas: workload.kind === 'DaemonSet' ? null : replicasOf(workload),
       labels: asMap(asMap(asMap(template).metadata).labels),
       container,
       containers,

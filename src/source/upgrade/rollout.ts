@@ -22,6 +22,7 @@ import { UsageError } from '../../model/errors.ts';
 import { changesReplicaCount, type HiddenChanges, type Resize } from '../../model/event/fault.ts';
 import { asMap, isMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 import { declaredPodNames } from '../parts/declared-pods.ts';
 import { declaredSentinel } from '../parts/declared-servers.ts';
 import { partLabel } from '../parts/part.ts';
@@ -252,10 +253,6 @@ function wouldHaveExpired(old: KubeObject, next: KubeObject): boolean {
 
 function isHook(object: KubeObject): boolean {
   return hookEvents(object).length > 0;
-}
-
-export function replicasOf(workload: KubeObject): number {
-  return Number(asMap(workload.spec).replicas ?? 1);
 }
 
 function changeText(old: KubeObject | undefined, next: KubeObject): string {

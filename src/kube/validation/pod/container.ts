@@ -24,7 +24,7 @@ import { checkContainerSecurity } from './security.ts';
 export interface PodFacts {
   /** The names of what can be mounted: volumes and a StatefulSet's claims. */
   readonly volumes: readonly string[];
-  readonly graceSeconds: number | null;
+  readonly graceSeconds: number;
   readonly hostNetwork: boolean;
 }
 

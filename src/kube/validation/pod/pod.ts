@@ -1,3 +1,4 @@
+import { graceSecondsOf } from '../../../model/kube/workload.ts';
 import { ipAddress } from '../addresses.ts';
 import { dnsLabel, dnsSubdomain, qualifiedName } from '../names.ts';
 import {
@@ -29,7 +30,7 @@ export function* checkPodSpec(spec: Part, claims: readonly string[]): Iterable<P
   const volumes = items(field(spec, 'volumes')).map((volume) => stringValue(field(volume, 'name')));
   const pod: PodFacts = {
     volumes: [...volumes, ...claims],
-    graceSeconds: numberOf(field(spec, 'terminationGracePeriodSeconds')),
+    graceSeconds: graceSecondsOf(spec.value),
     hostNetwork: field(spec, 'hostNetwork').value === true,
   };
   yield* checkContainers(spec, pod);

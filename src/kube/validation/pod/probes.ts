@@ -17,8 +17,6 @@ import {
 
 const probeHandlers = ['exec', 'httpGet', 'tcpSocket', 'grpc'];
 const hookHandlers = ['exec', 'httpGet', 'tcpSocket', 'sleep'];
-/** core/v1 DefaultTerminationGracePeriodSeconds. */
-const defaultGraceSeconds = 30;
 
 /** A container's probes (core/v1 validateProbe and its callers). */
 export function* checkProbes(container: Part): Iterable<Problem> {
@@ -48,16 +46,16 @@ export function* checkProbes(container: Part): Iterable<Problem> {
 
 /**
  * The hooks after a container's start and before its stop.
- * @param graceSeconds the grace period in the pod's spec, if there is one
+ * @param graceSeconds the pod's grace period
  */
-export function* checkHooks(container: Part, graceSeconds: number | null): Iterable<Problem> {
+export function* checkHooks(container: Part, graceSeconds: number): Iterable<Problem> {
   for (const name of ['postStart', 'preStop']) {
     const hook = field(container, 'lifecycle', name);
     if (!isGiven(hook)) continue;
     yield* checkHandlers(hook, hookHandlers);
     const sleep = field(hook, 'sleep');
     const seconds = numberOf(field(sleep, 'seconds'));
-    const most = Math.max(1, graceSeconds ?? defaultGraceSeconds);
+    const most = Math.max(1, graceSeconds);
     if (seconds !== null && (seconds < 0 || seconds > most)) {
       yield problem(
         sleep,

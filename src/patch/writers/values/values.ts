@@ -5,6 +5,7 @@ import { assignments, replaces } from '../../../kube/helm/chart-values.ts';
 import { type ChartOrigin, chartOriginOf, objectName } from '../../../kube/manifest-source.ts';
 import { asList, asMap, canonicalJson, fieldAt, type JsonMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { replicasOf } from '../../../model/kube/workload.ts';
 import { type Snippet, yaml } from '../../../model/verdict/fix.ts';
 import { readYamlOrEmpty } from '../../../platform/input-text.ts';
 import type { SpreadGoal } from '../../../remedy/goal.ts';
@@ -109,7 +110,7 @@ async function* guessesFor(
     case 'stateful-set':
       return yield* statefulSetGuesses(names);
     case 'budget':
-      return yield* budgetGuesses(names, server?.replicas ?? 1);
+      return yield* budgetGuesses(names, replicasOf(server?.workload ?? {}));
     case 'value':
       if (limitsBudget(goal)) yield* budgetGuesses(names, null);
       break;

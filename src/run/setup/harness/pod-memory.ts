@@ -1,6 +1,6 @@
 import type { OwnContainer } from '../../../kube/own-pods/pod-patch.ts';
-import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { replicasOf } from '../../../model/kube/workload.ts';
 import type { Plan } from '../../../model/plan.ts';
 
 const stepMib = 64;
@@ -19,7 +19,7 @@ export function memoryLimitsMib(
   { rate, maxInFlight, requestTimeoutMs, dataBytes }: Plan['load'],
   servers: readonly KubeObject[],
 ): Readonly<Record<Exclude<OwnContainer, 'reaper' | 'trial'>, number>> {
-  const pods = servers.reduce((sum, { spec }) => sum + Number(asMap(spec).replicas ?? 1), 0);
+  const pods = servers.reduce((sum, one) => sum + replicasOf(one), 0);
   const inFlight = Math.min(maxInFlight, (rate * requestTimeoutMs) / 1000);
   const loadMib = rate * queueMibPerRate + inFlight * socketMib;
   return {

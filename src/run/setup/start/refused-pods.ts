@@ -1,6 +1,7 @@
 import { InfrastructureError } from '../../../model/errors.ts';
 import { asList, asMap, asText } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { replicasOf } from '../../../model/kube/workload.ts';
 import { smallerLimits } from '../../../provider/kubeconfig/admission/refusal.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { isOwnPod } from '../harness/admission-options.ts';
@@ -131,7 +132,7 @@ async function statefulSetRefusals(
   sets: readonly KubeObject[],
 ): Promise<Refusal[]> {
   const incomplete = sets.filter(
-    ({ spec, status }) => Number(asMap(status).replicas ?? 0) < Number(asMap(spec).replicas ?? 1),
+    ({ spec, status }) => Number(asMap(status).replicas ?? 0) < replicasOf({ spec }),
   );
   if (incomplete.length === 0) return [];
   const events = (await listEvents(context)) ?? [];

@@ -12,8 +12,9 @@ import {
 } from '../../../kube/sync-annotations.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { workloadOf } from '../../../model/kube/pod.ts';
+import { replicasOf } from '../../../model/kube/workload.ts';
 import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
-import { nameOf, replicasOf } from '../../../source/upgrade/rollout.ts';
+import { nameOf } from '../../../source/upgrade/rollout.ts';
 import { firstServerWave, isSyncTask, lateObjects } from '../../../source/upgrade/sync-waves.ts';
 import type { RunContext } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';

@@ -3,9 +3,9 @@
 import { isMasterServiceName } from '../../../expectations/master-service.ts';
 import { indexOf } from '../../../kube/resolved/objects.ts';
 import { isHeadless } from '../../../kube/service-ports.ts';
-import { asMap } from '../../../model/json-value.ts';
 import { compareNames, type KubeObject } from '../../../model/kube/kube-object.ts';
 import { serviceLabels } from '../../../model/kube/label-selector.ts';
+import { replicasOf } from '../../../model/kube/workload.ts';
 import { podLabelsOf } from '../../select/object-facts.ts';
 import { podTexts } from '../../select/pod-texts.ts';
 import { serversOf, settingValue } from '../../server/server.ts';
@@ -138,7 +138,7 @@ function reachOf(
 }
 
 function podCount(workloads: readonly KubeObject[]): number {
-  return workloads.reduce((sum, { spec }) => sum + Number(asMap(spec).replicas ?? 1), 0);
+  return workloads.reduce((sum, one) => sum + replicasOf(one), 0);
 }
 
 const replicaWord = /(^|-)(replica|slave|follower|secondary)s?(-|$)/;

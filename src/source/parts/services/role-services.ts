@@ -3,6 +3,7 @@ import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { serviceLabels, serviceSelects } from '../../../model/kube/label-selector.ts';
 import { type PodState, workloadOf } from '../../../model/kube/pod.ts';
+import { replicasOf } from '../../../model/kube/workload.ts';
 import type { Route, Routing } from '../../routes/route.ts';
 import { partOf, type ServerChoice } from '../part.ts';
 import { leadsToServers } from '../redis-service.ts';
@@ -31,12 +32,9 @@ export function roleServices(
   isUsed: (service: KubeObject) => boolean = () => true,
 ): ReadonlySet<string> {
   const templates = objects.flatMap((object) => {
-    const { template, replicas = 1 } = (object.spec ?? {}) as {
-      readonly template?: KubeObject;
-      readonly replicas?: number;
-    };
+    const { template } = (object.spec ?? {}) as { readonly template?: KubeObject };
     if (!template?.spec || partOf(template, selector) !== 'redis') return [];
-    return [{ object, labels: template.metadata?.labels ?? {}, replicas }];
+    return [{ object, labels: template.metadata?.labels ?? {}, replicas: replicasOf(object) }];
   });
   return new Set(
     objects

@@ -3,6 +3,7 @@ import type { PageProbe } from '../../../model/event/counter.ts';
 import { valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { serviceSelects } from '../../../model/kube/label-selector.ts';
+import { replicasOf } from '../../../model/kube/workload.ts';
 import type { ServicePort } from '../../service-ports.ts';
 
 interface Probe {
@@ -32,7 +33,7 @@ export function probesRequestingPage(
     const labels = template?.metadata?.labels ?? {};
     if (!template || !serviceSelects(service, labels)) return [];
     const { containers = [] } = template.spec as { containers?: readonly Container[] };
-    const { replicas = 1 } = object.spec as { replicas?: number };
+    const replicas = replicasOf(object);
     return containers.flatMap((container) =>
       (['readinessProbe', 'livenessProbe'] as const).flatMap((kind): PageProbe[] => {
         const probe = container[kind];

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { quantityOf } from '../../../../src/kube/validation/quantity.ts';
+import { bytesOf, quantityOf } from '../../../../src/kube/validation/quantity.ts';
 
 it.each([
   ['1Gi', '1024Mi'],
@@ -25,4 +25,23 @@ it('keeps the order of amounts too large for a number', () => {
 
 it.each(['', 'lots', '1Xi', '1 Gi', '.', 'Gi', '--1', null, {}])('%j is none', (value) => {
   expect(quantityOf(value)).toBeNull();
+});
+
+it.each([
+  ['256m', 1],
+  ['1n', 1],
+  ['1500m', 2],
+  ['0.1Ki', 103],
+  ['1e9', 1e9],
+  ['1E+9', 1e9],
+  [1e9, 1e9],
+  ['1.G', 1e9],
+  ['0.5Gi', 2 ** 29],
+  ['1024Mi', 2 ** 30],
+  [' 1Gi ', 2 ** 30],
+  ['1073741824', 2 ** 30],
+  ['0', 0],
+  [undefined, 0],
+])('%j is %i bytes', (value, bytes) => {
+  expect(bytesOf(value)).toBe(bytes);
 });
