@@ -7,9 +7,9 @@ import { planOf } from '../run/suite/choice.ts';
 import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 import {
   afterFailover,
-  canFailOver,
   startsAfterFailover,
   withoutFailover,
+  wouldElect,
 } from '../trials/failover-first.ts';
 import {
   failuresOf,
@@ -59,7 +59,7 @@ export async function reviewRollout(rollout: Rollout, run: RunPlan): Promise<Rev
   const decided = await avoidingOldPods(await runUpgrade(upgrade, options), upgrade, options);
   if (hasStarted(decided) && (await rollout.extendPatch(decided))) return null;
   const notes = [
-    ...(canFailOver(before) && !startsAfterFailover(upgrade, rollout) ? [notAfterFailover] : []),
+    ...(wouldElect(before) && !startsAfterFailover(upgrade, rollout) ? [notAfterFailover] : []),
     ...decided.warnings.map((text) => `with your files as the upgrade's base, ${text}`),
   ];
   const review =

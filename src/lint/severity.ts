@@ -1,6 +1,7 @@
 /** The severities that depend on the set-up. Where the manifests do not decide, it is a warning. */
 
 import { graceSecondsOf } from '../model/kube/workload.ts';
+import { expectsElection } from '../model/redundancy.ts';
 import { crlfFiles } from '../source/render/crlf-scripts.ts';
 import {
   ephemeralFolder,
@@ -11,7 +12,7 @@ import {
 import { settingValue } from '../source/server/server.ts';
 import { traceHandler } from '../source/server/trace.ts';
 import type { Severity } from './result.ts';
-import { isReplicated, type Subject } from './subject.ts';
+import { mayBeReplica, redundancyOf, type Subject } from './subject.ts';
 
 export interface ConditionalSeverity {
   /** Completes "An error when". */
@@ -47,9 +48,8 @@ export const whenValueIsUnusable: ConditionalSeverity = {
 export const whenOnlyCopy: ConditionalSeverity = {
   errorWhen: 'nothing can replace the server, and it evicts no keys',
   isError: (server) =>
-    !isReplicated(server) &&
-    !server.isCluster &&
-    server.namespace.sentinelPods(null) === 0 &&
+    !mayBeReplica(server) &&
+    expectsElection(redundancyOf(server)) === false &&
     settingValue(server, 'maxmemory-policy', 'noeviction') === 'noeviction',
 };
 

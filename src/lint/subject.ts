@@ -1,10 +1,19 @@
-import { groupByEach } from '../model/collections.ts';
-import { asMap } from '../model/json-value.ts';
+import { groupByEach, sum } from '../model/collections.ts';
+import { asMap, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { hasLabels, serviceLabels } from '../model/kube/label-selector.ts';
+import { replicasOf } from '../model/kube/workload.ts';
+import { type Redundancy, redundancyBy } from '../model/redundancy.ts';
 import { singleServer } from '../source/parts/data-loss.ts';
+import { electorByMode } from '../source/parts/redundancy.ts';
 import { monitoredHosts, serviceHosts } from '../source/server/monitored-services.ts';
-import { namespacesIn, type Server, serversOf, settingValue } from '../source/server/server.ts';
+import {
+  namesMaster,
+  namespacesIn,
+  type Server,
+  serversOf,
+  settingValue,
+} from '../source/server/server.ts';
 import { changedAtRunTime, plainValues, searchableText } from '../source/server/texts.ts';
 
 /** A server with its relations to the other objects, which rules look up in constant time. */
@@ -28,8 +37,10 @@ export interface Namespace {
   readonly servers: readonly Subject[];
   /** How many workloads run servers in cluster mode, or may do so. */
   readonly clusterWorkloads: number;
-  /** The servers that always follow one master. */
-  readonly fixedReplicas: readonly Server[];
+  /** The pods of those workloads. */
+  readonly clusterPods: number;
+  /** The names that may be the Service of a master which a server always follows. */
+  readonly followed: ReadonlySet<string>;
   /** The workload of the namespace's only data server; null if there may be a second pod. */
   readonly onlyServer: KubeObject | null;
   /** The pods of all Sentinels that may watch a master of this name; null when not known. */
@@ -103,17 +114,19 @@ function namespaceWith(
   const bound = groupByEach(bindings, accountsOf);
   const matches = new Map<RegExp, boolean>();
   const running = servers.filter(({ kind, replicas }) => kind === 'data' && replicas !== 0);
+  const nodes = servers.filter((one) => one.kind === 'data' && electorByMode([one]) !== 'none');
   return {
     objects,
-    fixedReplicas: running.filter((server) => server.setting('replicaof').state === 'set'),
+    followed: new Set(
+      running.flatMap((one) => settingValue(one, 'replicaof', '')?.split('.', 2) ?? []),
+    ),
     onlyServer:
       singleServer(
         objects,
         running.map(({ workload }) => workload),
       )?.workload ?? null,
-    clusterWorkloads: servers.filter(
-      (server) => server.kind === 'data' && settingValue(server, 'cluster-enabled', 'no') !== 'no',
-    ).length,
+    clusterWorkloads: nodes.length,
+    clusterPods: sum(nodes.map(({ workload }) => replicasOf(workload))),
     sentinelPods(master) {
       const count = master === null ? allPods : (pods.get(master) ?? 0) + (pods.get(null) ?? 0);
       return Number.isNaN(count) ? null : count;
@@ -179,13 +192,29 @@ function linkSelectors(subjects: readonly Subject[], objects: readonly KubeObjec
   }
 }
 
-/**
- * Whether the server's pods are replicas of each other or of another workload's, at least at times.
- */
-export function isReplicated(server: Subject): boolean {
-  const replicaOf = server.setting('replicaof');
-  const follows = replicaOf.state !== 'default' && replicaOf.origin !== null;
-  return follows || server.sentinels.length > 0 || (server.isCluster && hasSeveralPods(server));
+/** The redundancy of the set-up that a data server belongs to. */
+export function redundancyOf(server: Subject): Redundancy {
+  const { namespace, workload, replicas, isCluster, sentinels, selectedBy } = server;
+  const byMode = isCluster ? 'cluster' : electorByMode([server]);
+  // A Sentinel whose master is hidden may watch this server.
+  const unwatched = byMode === 'none' && namespace.sentinelPods(null) !== 0 ? 'unknown' : byMode;
+  const elector =
+    sentinels.some((one) => one.replicas !== 0) && !isCluster ? 'sentinel' : unwatched;
+  const isFollowed = selectedBy.some(({ metadata }) => namespace.followed.has(metadata.name));
+  const scales = ({ spec }: KubeObject): boolean =>
+    valueAt(spec, ['scaleTargetRef', 'name']) === workload.metadata.name;
+  return redundancyBy({
+    elector,
+    pods: Math.max(replicas ?? 0, isCluster ? namespace.clusterPods : 0),
+    isEveryPod: namespace.onlyServer === workload && !namespace.objects.some(scales),
+    follows: namesMaster(server) || isFollowed,
+  });
+}
+
+/** Whether the server's own pods may take a replica's role, unlike those of a fixed master. */
+export function mayBeReplica(server: Subject): boolean {
+  const { sentinels, isCluster } = server;
+  return namesMaster(server) || sentinels.length > 0 || (isCluster && hasSeveralPods(server));
 }
 
 /**

@@ -9,12 +9,14 @@ import type { HiddenChanges } from '../model/event/fault.ts';
 import { restartFault, upgradeFault } from '../model/fault.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { isShipped, type Plan, type SetupStep } from '../model/plan.ts';
+import { expectsElection } from '../model/redundancy.ts';
 import { isReleaseFile } from '../model/release-file.ts';
 import { planField } from '../plan/fields.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import type { PlanFieldId, PlanValues } from '../plan/plan-values.ts';
 import { appliesToSuite } from '../plan/suite-fields.ts';
 import { pathKind } from '../platform/files.ts';
+import { declaredRedundancy } from '../source/parts/redundancy.ts';
 import { planFrom } from '../source/plan-from.ts';
 import { releaseName } from '../source/render/chart.ts';
 import { textsIn } from '../source/select/object-facts.ts';
@@ -23,7 +25,6 @@ import { untestedImages } from '../source/target/choose-provider.ts';
 import { checkPlan } from './check-plan.ts';
 import { asUpgradeFromBase } from './setup/upgrade/from-base.ts';
 import { planOf } from './suite/choice.ts';
-import { canFailOver } from './suite/failover-ability.ts';
 
 export interface UpgradeSides {
   /** The base's checkout; empty when both sides are in the working folder. */
@@ -41,8 +42,8 @@ export interface PlannedUpgrade {
   readonly hidden: HiddenChanges | undefined;
   /** A plain restart of the base under the same load, which shows what fails without the change. */
   readonly restart: Plan;
-  /** Whether a replica of the base can take over; null when only its running servers can tell. */
-  readonly canFailOver: boolean | null;
+  /** Whether the base elects a new master; null when only its running servers can tell. */
+  readonly expectsElection: boolean | null;
   /** False when production would leave every Redis pod as it is. */
   readonly affectsServers: boolean;
   /** An operator rolls the pods in its own way, so a plain restart explains nothing. */
@@ -114,7 +115,7 @@ export async function upgradeFromBase(
       hidden,
       // The base alone may need fewer nodes than the upgrade gets.
       restart: restartOfBase({ ...own, provider }, sides),
-      canFailOver: canFailOver(sides.from.setup, setup),
+      expectsElection: expectsElection(declaredRedundancy(sides.from.setup, setup)),
       affectsServers: setup.upgrade?.affectsServers !== false,
       isByOperator: setup.upgrade?.byOperator !== undefined,
       appliesNothing: appliesNothing(setup),

@@ -4,6 +4,7 @@ import type { FreshInstallEvent } from '../model/event/settings.ts';
 import { defaultFault } from '../model/fault.ts';
 import { faultId, firstAttemptOf } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
+import { electorOf, expectsElection } from '../model/redundancy.ts';
 import type { Report } from '../model/report.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
@@ -14,11 +15,13 @@ import { rolloutStep, type StepOf } from './failures.ts';
 import { failuresOf, type Reported, type Trial, withoutFindings } from './trial.ts';
 
 export function hasManagedFailover({ environment }: Report): boolean {
-  return /^(cluster|sentinel)/.test(environment.topology);
+  return ['sentinel', 'cluster'].includes(electorOf(environment.topology));
 }
 
-export function canFailOver({ servers, report }: Trial): boolean {
-  return hasManagedFailover(report) && servers.some(({ role }) => role === 'replica');
+/** Whether the running servers had a replica, and Sentinels or a cluster to elect it. */
+export function wouldElect({ servers, report }: Trial): boolean {
+  const replicas = servers.some(({ role }) => role === 'replica') ? 'yes' : 'no';
+  return expectsElection({ replicas, elector: electorOf(report.environment.topology) }) === true;
 }
 
 export interface EarlierRuns {
@@ -35,8 +38,8 @@ export interface EarlierRuns {
 export function startsAfterFailover(upgrade: PlannedUpgrade, runs: EarlierRuns): boolean {
   const { before, fresh, freshInstall } = runs;
   if (runs.hasFailedDeletion) return false;
-  if (before) return canFailOver(before) && !staysBrokenAfterFailover(before);
-  if (upgrade.canFailOver !== null) return upgrade.canFailOver;
+  if (before) return wouldElect(before) && !staysBrokenAfterFailover(before);
+  if (upgrade.expectsElection !== null) return upgrade.expectsElection;
   // Where scripts hide the base's topology, the head's is the best guess.
   if (fresh)
     return hasManagedFailover(fresh) && fresh.faults.some(({ mode }) => mode === 'promoted');

@@ -9,7 +9,7 @@ import { battery } from '../../model/suite.ts';
 import { checkPlan } from '../../run/check-plan.ts';
 import { chooseRows, type PlannedRow, withEveryClaim } from '../../run/suite/choice.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
-import { canFailOver } from '../../trials/failover-first.ts';
+import { wouldElect } from '../../trials/failover-first.ts';
 import { type StepOf, stepsOfList } from '../../trials/failures.ts';
 import type { RunHead, Trial } from '../../trials/trial.ts';
 import { basePlan, runInBase } from '../base/base-run.ts';
@@ -75,7 +75,7 @@ async function rowsFor(
   const on = (provider: ProviderName, own: Plan) =>
     chooseRows(
       withEveryClaim(own),
-      { ...facts, provider, canFailOver: canFailOver(fresh) },
+      { ...facts, provider, canFailOver: wouldElect(fresh) },
       hardStarts,
     )
       .filter(({ obstacle }) => obstacle === null)

@@ -20,7 +20,7 @@ import { exporterOf } from '../../source/server-facts.ts';
 import { valueGoal } from '../exact-goals.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { whenNoReplicaIsNamed } from '../severity.ts';
-import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
+import { hasSeveralPods, mayBeReplica, type Subject } from '../subject.ts';
 
 function hasPassword(server: Server): boolean {
   const [password] = wordsOf(server, 'requirepass');
@@ -49,7 +49,7 @@ function denies(acl: readonly (string | null)[], command: string): boolean {
 /** Whether the servers copy from each other, so that each has the settings of its master. */
 function followsItsOwnKind(server: Subject): boolean {
   return (
-    isReplicated(server) && hasSeveralPods(server) && server.setting('replicaof').state !== 'set'
+    mayBeReplica(server) && hasSeveralPods(server) && server.setting('replicaof').state !== 'set'
   );
 }
 

@@ -12,7 +12,7 @@ import { withoutComments } from '../../source/server/texts.ts';
 import { valueGoal } from '../exact-goals.ts';
 import type { Problem } from '../rule.ts';
 import { type LintRule, wordsOf } from '../rule.ts';
-import { isReplicated, type Namespace, type Subject } from '../subject.ts';
+import { mayBeReplica, type Namespace, type Subject } from '../subject.ts';
 
 /** Servers that hold copies of each other's keys. */
 interface Copies {
@@ -87,7 +87,7 @@ function replicationCopies({ servers: all }: Namespace): readonly Copies[] {
   return (
     [...new Set(groups.values())]
       .map((group) => [...group])
-      .filter((group) => group.some(isReplicated))
+      .filter((group) => group.some(mayBeReplica))
       // A server whose master is not known may be a further copy of any other.
       .filter((group) => unplaced.every((one) => group.includes(one)))
       // The master of a fixed replica is elsewhere, or under a name that we do not know.

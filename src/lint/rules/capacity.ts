@@ -9,7 +9,7 @@ import * as remedies from '../../remedy/remedies.ts';
 import { maxmemoryBytes } from '../../source/server/facts.ts';
 import { isInStart, suppliesOf } from '../../source/server/supplied.ts';
 import { type LintRule, originOf } from '../rule.ts';
-import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
+import { hasSeveralPods, mayBeReplica, redundancyOf, type Subject } from '../subject.ts';
 import { persists } from './storage.ts';
 
 /** The rest of the limit is for copy-on-write, buffers and fragmentation. */
@@ -51,14 +51,14 @@ function filledTo(bytes: number, server: Subject): string {
 
 /** Whether the server's pods stand in for each other, so that losing several at once matters. */
 function isRedundant(server: Subject): boolean {
-  return hasSeveralPods(server) && (server.kind === 'sentinel' || isReplicated(server));
+  return hasSeveralPods(server) && (server.kind === 'sentinel' || mayBeReplica(server));
 }
 
 export const capacityRules: readonly LintRule[] = [
   {
     id: 'no-room-for-fork',
     severity: 'warning',
-    description: 'maxmemory is over 80 % of the memory limit of a server that forks',
+    description: 'maxmemory is over the memory limit, or over 80 % of it in a server that forks',
     fix: {
       summary: 'Set the memory limit to twice maxmemory, or lower maxmemory',
       remedy: remedies.memoryForFork,
@@ -68,11 +68,14 @@ export const capacityRules: readonly LintRule[] = [
     check(server) {
       const [limit, max] = [limitBytes(server), maxmemoryBytes(server) ?? 0];
       if (limit === 0 || max <= limit * maxShareOfLimit) return null;
-      if (!persists(server) && !isReplicated(server)) return null;
+      const syncs = mayBeReplica(server) || redundancyOf(server).replicas === 'yes';
+      const forks = persists(server) || syncs;
+      if (!forks && max <= limit) return null;
+      const cause = forks ? 'a snapshot or a full sync under load' : 'its data alone';
       return {
         origin: below(server.container.origin, ...limitPath),
         confirm: filledTo(Math.min(max, limit), server),
-        message: `maxmemory is ${formatBytes(max)} and the limit ${formatBytes(limit)}: a snapshot or a full sync under load can get the server OOM-killed`,
+        message: `maxmemory is ${formatBytes(max)} and the limit ${formatBytes(limit)}: ${cause} can get the server OOM-killed`,
       };
     },
   },

@@ -19,7 +19,7 @@ import { plainWord } from '../../source/server/start-facts.ts';
 import { replacementGoals } from '../exact-goals.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
 import { sedEdit } from '../sed.ts';
-import { hasSeveralPods, type Subject } from '../subject.ts';
+import { hasSeveralPods, redundancyOf, type Subject } from '../subject.ts';
 
 /** The path of nodes.conf, if a pod comes back with that file and with another IP address. */
 function keptStateFile(server: Subject): string | null {
@@ -182,7 +182,7 @@ export const clusterRules: readonly LintRule[] = [
     check(server) {
       const { isCluster, replicas, namespace, workload } = server;
       if (!isCluster || namespace.clusterWorkloads > 1 || !hasSeveralPods(server)) return null;
-      if (Number(replicas) >= 6) return null;
+      if (redundancyOf(server).replicas === 'yes') return null;
       return {
         origin: below({ object: workload, path: [] }, 'spec', 'replicas'),
         ...(namespace.mentions(creates) && {

@@ -3,10 +3,10 @@ import * as remedies from '../../remedy/remedies.ts';
 import { mayKeepData } from '../../source/parts/data-loss.ts';
 import { evictionPolicy } from '../../source/server/cache.ts';
 import { asksPeers } from '../../source/server/mistakes.ts';
-import { type Server, settingValue } from '../../source/server/server.ts';
+import { settingValue } from '../../source/server/server.ts';
 import { takesSnapshots } from '../../source/server/version.ts';
-import { type LintRule, originOf, wordsOf } from '../rule.ts';
-import { isReplicated, type Subject } from '../subject.ts';
+import { type LintRule, originOf } from '../rule.ts';
+import { redundancyOf } from '../subject.ts';
 import { sentinelRules } from './sentinel.ts';
 import { storageRules } from './storage.ts';
 
@@ -14,18 +14,6 @@ import { storageRules } from './storage.ts';
 const coveringRules = [...storageRules, ...sentinelRules].filter(({ id }) =>
   ['persistence-off', 'start-ignores-sentinels'].includes(id),
 );
-
-function hasReplicas(server: Subject): boolean {
-  const { namespace, replicas, selectedBy, isCluster } = server;
-  if (replicas === 0 || namespace.onlyServer !== null) return false;
-  // A cluster's first three pods are all masters.
-  if (isCluster) return Number(replicas) > 3 || namespace.clusterWorkloads > 1;
-  const follows = (other: Server): boolean => {
-    const labels = wordsOf(other, 'replicaof')[0]?.split('.').slice(0, 2) ?? [];
-    return selectedBy.some(({ metadata }) => labels.includes(metadata.name));
-  };
-  return isReplicated(server) || namespace.fixedReplicas.some(follows);
-}
 
 export const crashRule: LintRule = {
   id: crashRuleId,
@@ -41,7 +29,9 @@ export const crashRule: LintRule = {
   of: 'data',
   check(server) {
     const { start, launch, settings } = server;
-    if (settingValue(server, 'appendonly', 'no') !== 'no' || !hasReplicas(server)) return null;
+    if (settingValue(server, 'appendonly', 'no') !== 'no') return null;
+    const { replicas } = redundancyOf(server);
+    if (server.replicas === 0 || (replicas !== 'yes' && replicas !== 'partly')) return null;
     if (!mayKeepData(server) && evictionPolicy(server) !== null) return null;
     // A container's restart skips the init containers, so only its own start can choose another role.
     if (!launch || !start.isComplete || asksPeers({ ...server, beforeStart: start })) return null;

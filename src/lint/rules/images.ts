@@ -11,7 +11,7 @@ import { tracedVariable } from '../../source/server/trace.ts';
 import { surelyHas } from '../../source/server/version.ts';
 import { valueGoal } from '../exact-goals.ts';
 import type { LintRule } from '../rule.ts';
-import { isReplicated } from '../subject.ts';
+import { mayBeReplica } from '../subject.ts';
 import { claimMounts } from './claims.ts';
 import { persists } from './storage.ts';
 
@@ -47,7 +47,7 @@ export const imageRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       const { container, beforeStart } = server;
-      if (!dropsRoot(server) || (persists(server) === false && !isReplicated(server))) return null;
+      if (!dropsRoot(server) || (persists(server) === false && !mayBeReplica(server))) return null;
       const folder = dataFolderOf(server);
       // Only the root of a file system has lost+found.
       const isWholeDisk = claimMounts(server).some(

@@ -9,7 +9,7 @@ import { childOfShell } from '../../source/server/start-facts.ts';
 import { type Step, traceHandler } from '../../source/server/trace.ts';
 import type { LintRule } from '../rule.ts';
 import { whenPauseIsLong } from '../severity.ts';
-import { hasSeveralPods, isOnlyReplica, isReplicated } from '../subject.ts';
+import { hasSeveralPods, isOnlyReplica, mayBeReplica } from '../subject.ts';
 import { dataFlag } from './capacity.ts';
 import { persists } from './storage.ts';
 
@@ -63,7 +63,7 @@ export const lifecycleRules: readonly LintRule[] = [
     of: 'data',
     check(server) {
       const { container } = server;
-      const loads = isReplicated(server) || (persists(server) && persistentFolder(server) !== null);
+      const loads = mayBeReplica(server) || (persists(server) && persistentFolder(server) !== null);
       if (!loads || container.spec.startupProbe) return null;
       const probe = traceHandler(container, 'livenessProbe');
       if (!probe?.isComplete || /loading|\|\|\s*(true|:|exit 0)/i.test(probe.text)) return null;
@@ -92,7 +92,7 @@ export const lifecycleRules: readonly LintRule[] = [
     check(server) {
       const { container, containers, workload } = server;
       const { minReadySeconds, updateStrategy } = asMap(workload.spec);
-      if (!isReplicated(server) || !hasSeveralPods(server) || minReadySeconds) return null;
+      if (!mayBeReplica(server) || !hasSeveralPods(server) || minReadySeconds) return null;
       if (isOnlyReplica(server)) return null;
       if (asMap(updateStrategy).type === 'OnDelete' || container.pod.readinessGates) return null;
       // With `no`, a replica without its link answers PING with an error.
@@ -186,7 +186,7 @@ export const lifecycleRules: readonly LintRule[] = [
     confirm: '--fault master-delete',
     of: 'data',
     check(server) {
-      const steps = isReplicated(server) ? (preStopSteps(server) ?? []) : [];
+      const steps = mayBeReplica(server) ? (preStopSteps(server) ?? []) : [];
       const at = steps.findIndex(({ text }) => stopsWrites.test(text));
       const stop = steps[at];
       if (

@@ -7,7 +7,7 @@ import { withoutComments, withVariables } from '../../source/server/texts.ts';
 import { type Step, traceHandler } from '../../source/server/trace.ts';
 import { surelyHas } from '../../source/server/version.ts';
 import { type LintRule, wordsOf } from '../rule.ts';
-import { isReplicated, type Subject } from '../subject.ts';
+import { mayBeReplica, type Subject } from '../subject.ts';
 import { dataFlag } from './capacity.ts';
 
 /** A probe that waits this long is taken for a deliberate last resort. */
@@ -117,7 +117,7 @@ export const livenessRules: readonly LintRule[] = [
     confirm: '--fault master-delete --data 1Gi',
     of: 'data',
     check(server) {
-      const reason = isReplicated(server) ? whyNeedsMaster(server, 'livenessProbe') : null;
+      const reason = mayBeReplica(server) ? whyNeedsMaster(server, 'livenessProbe') : null;
       const seconds = failingSeconds(asMap(server.container.spec.livenessProbe));
       if (reason === null || seconds >= lastResortSeconds) return null;
       return {

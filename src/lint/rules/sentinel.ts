@@ -1,10 +1,10 @@
-import { valueAt } from '../../model/json-value.ts';
 import { majorityOf, writeFenceCost } from '../../model/server-facts.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { asksPeers, needsEverySentinel, writeFenceOffBy } from '../../source/server/mistakes.ts';
 import { secondStart } from '../../source/server/second-start.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { whenBesideServer, whenMasterReturnsEmpty, whenQuorumIsLost } from '../severity.ts';
+import { redundancyOf } from '../subject.ts';
 
 const resets = /\bsentinel\W+reset\b/i;
 /** Sentinel's own default. */
@@ -19,16 +19,11 @@ export const sentinelRules: readonly LintRule[] = [
     confirm: '--fault master-delete',
     of: 'data',
     check(server) {
-      const { workload, namespace, sentinels } = server;
-      if (namespace.onlyServer !== workload || server.setting('replicaof').state === 'set')
-        return null;
-      const isWatched = sentinels.some(({ replicas }) => replicas !== 0);
-      const isAutoscaled = namespace.objects.some(
-        ({ spec }) => valueAt(spec, ['scaleTargetRef', 'name']) === workload.metadata.name,
-      );
-      if (!isWatched || isAutoscaled) return null;
+      if (server.setting('replicaof').state === 'set') return null;
+      const { replicas, elector } = redundancyOf(server);
+      if (elector !== 'sentinel' || replicas !== 'no') return null;
       return {
-        origin: { object: workload, path: ['spec', 'replicas'] },
+        origin: { object: server.workload, path: ['spec', 'replicas'] },
         message: 'this is the only server, so the Sentinels have no replica to promote',
       };
     },

@@ -11,7 +11,7 @@ import { dataFolderOf, type Server, settingValue } from '../../source/server/ser
 import { takesSnapshots } from '../../source/server/version.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
-import { isOnlyReplica, isReplicated, type Subject } from '../subject.ts';
+import { isOnlyReplica, mayBeReplica, redundancyOf, type Subject } from '../subject.ts';
 import { misplacedClaim } from './claims.ts';
 
 /** Whether the server writes its data to disk; null when that is not known. */
@@ -58,8 +58,7 @@ function isFixedMaster(server: Subject): boolean {
   return (
     replicas !== 0 &&
     (isAlone || isDefault(server, 'replicaof')) &&
-    namespace.sentinelPods(null) === 0 &&
-    namespace.clusterWorkloads === 0 &&
+    redundancyOf(server).elector === 'none' &&
     !operatorOwner(workload) &&
     !namespace.mentions(promotion)
   );
@@ -140,7 +139,7 @@ export const storageRules: readonly LintRule[] = [
       const { namespace, workload, container } = server;
       if (namespace.onlyServer === workload || !isFixedMaster(server)) return null;
       // Replicas are a way to keep data too, unless the server may evict any key.
-      const keepsCopies = namespace.servers.some(isReplicated) && evictionPolicy(server) === null;
+      const keepsCopies = namespace.servers.some(mayBeReplica) && evictionPolicy(server) === null;
       if (!lacksClaim(server) || !(mayKeepData(server) || keepsCopies)) return null;
       return {
         origin: container.origin,

@@ -20,7 +20,7 @@ import { serverFacts } from '../../source/server-facts.ts';
 import { dataClaims, folderInClaim, isRenamed, sharedClaim } from '../predecessors.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
-import { isOnlyReplica, isReplicated, type Subject } from '../subject.ts';
+import { isOnlyReplica, mayBeReplica, type Subject } from '../subject.ts';
 import { limitBelowMaxmemoryRule } from './capacity.ts';
 import { oldProbeRule } from './readiness.ts';
 import { persists } from './storage.ts';
@@ -131,7 +131,7 @@ function writeAppendOnlyFiles(previous: Subject): Snippet | null {
 /** A lone pod may name a master in a script that serves any number of pods. */
 function syncsFrom(server: Subject, previous: Subject): boolean {
   const hasPeer = server.namespace.onlyServer === null && previous.namespace.onlyServer === null;
-  return hasPeer && !isRenamed(server, previous) && isReplicated(previous) && isReplicated(server);
+  return hasPeer && !isRenamed(server, previous) && mayBeReplica(previous) && mayBeReplica(server);
 }
 
 const movesSlots = /\b(reshard|rebalance|setslot|migrateslots)\b/i;

@@ -6,8 +6,10 @@ import { join } from 'node:path';
 import { defaultFault, type FaultClass } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
 import { keepingConfinement } from '../../model/provider-traits.ts';
+import { canFailOver } from '../../model/redundancy.ts';
 import { inferredClaims } from '../../source/parts/inferred-claims.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
+import { declaredRedundancy } from '../../source/parts/redundancy.ts';
 import { installOnly } from '../../source/plan-from.ts';
 import type { Setup } from '../../source/setup.ts';
 import { chooseProvider } from '../../source/target/choose-provider.ts';
@@ -16,7 +18,6 @@ import { checkPlan } from '../check-plan.ts';
 import { launch } from '../launch.ts';
 import type { SetupFacts } from './choice.ts';
 import { planOf } from './choice.ts';
-import { canFailOver } from './failover-ability.ts';
 
 export interface SuiteFacts extends SetupFacts {
   /** As the user's files declare it. */
@@ -49,7 +50,7 @@ export async function readFacts(given: Plan, options: Options): Promise<SuiteFac
     objects: running.objects,
     servers: serversIn(running.objects),
     failovers: topologyOf(topology).failovers,
-    canFailOver: canFailOver(plan.setup, running),
+    canFailOver: canFailOver(declaredRedundancy(plan.setup, running)),
   };
 }
 

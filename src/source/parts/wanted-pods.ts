@@ -116,6 +116,3 @@ export function missingPods(
     return live >= wanted ? [] : [`${kind} ${name} asks for ${wanted} pods, but there are ${live}`];
   });
 }
-
-/** The smallest Redis Cluster that can fail over: three masters, with a replica each. */
-export const minPodsWithReplicas = 6;

@@ -225,6 +225,12 @@ export function settingValue(server: Server, name: string, fallback: string): st
   return setting.state === 'set' ? (setting.words[0] ?? null) : null;
 }
 
+/** Whether a setting or a visible script gives the server a master to follow, at least at times. */
+export function namesMaster(server: Server): boolean {
+  const replicaOf = server.setting('replicaof');
+  return replicaOf.state !== 'default' && replicaOf.origin !== null;
+}
+
 /** The folder that the server writes to; null when that is not known. */
 export function dataFolderOf(server: Server): string | null {
   const { workingDir, image } = server.container.spec;

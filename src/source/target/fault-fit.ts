@@ -21,7 +21,7 @@ import { proxyOf } from '../parts/services/proxy.ts';
 import { hasOnlyStaticVolumes } from '../scheduling/missing-volumes.ts';
 import { maxNodes } from '../scheduling/unschedulable.ts';
 import { likelyDataFolder } from '../server/likely.ts';
-import { serversOf, settingValue } from '../server/server.ts';
+import { namesMaster, serversOf, settingValue } from '../server/server.ts';
 import {
   refuseUnsuitableFault,
   refuseUnsupportedFault,
@@ -144,10 +144,9 @@ function missingWorker(
 export function nodesToLoseOne(facts: DeclaredFacts): number {
   if (allSay(facts, 'cluster-enabled', 'yes')) return 4;
   const { objects, servers } = facts;
-  const hasReplica = serversOf(objects).some(({ workload, setting }) => {
-    const replicaOf = setting('replicaof');
-    return servers.includes(workload) && replicaOf.state !== 'default' && replicaOf.origin !== null;
-  });
+  const hasReplica = serversOf(objects).some(
+    (one) => servers.includes(one.workload) && namesMaster(one),
+  );
   return (declaredPodCount(objects, servers) ?? 0) > 1 && (hasReplica || hasSentinels(facts))
     ? 3
     : 2;

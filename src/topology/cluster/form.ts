@@ -3,6 +3,7 @@ import { ExecDeadlineError } from '../../kube/client/exec.ts';
 import { formatMs } from '../../model/duration.ts';
 import { DeadlineError, UsageError } from '../../model/errors.ts';
 import type { SetupFailure } from '../../model/event/lifecycle.ts';
+import { minMasters } from '../../model/redundancy.ts';
 import { quantity } from '../../model/text/quantity.ts';
 import type { NodeView, ServerView } from '../../model/view.ts';
 import type { Provider } from '../../provider/provider.ts';
@@ -37,9 +38,6 @@ export interface FormResult {
   /** Set unless `ok`. */
   readonly failure?: SetupFailure;
 }
-
-/** A cluster needs three masters to elect (cluster-spec, "majority of masters"). */
-const minMasters = 3;
 
 /** @throws UsageError when the wanted number would leave fewer than three masters */
 function replicasPerMaster(members: number, wanted: number | undefined): number {

@@ -51,7 +51,7 @@ async function decide(outcomes: readonly Outcome[], facts: Partial<PlannedUpgrad
     plan,
     restart,
     hidden: undefined,
-    canFailOver: true,
+    expectsElection: true,
     affectsServers: true,
     ...facts,
   };
@@ -131,12 +131,12 @@ describe('a base that can fail over', () => {
     { ...passing, environment: { ...passing.environment, topology: 'standalone' } },
     { ...passing, checks: [], faults: [], failure: new UsageError('no replica') },
   ] as const)('is upgraded without a warning if that was a wrong guess', async (outcome) => {
-    expect((await decide([outcome, passing], { canFailOver: null })).warnings).toBe('');
+    expect((await decide([outcome, passing], { expectsElection: null })).warnings).toBe('');
   });
 });
 
 describe('a change that affects no Redis pod', () => {
-  const facts = { canFailOver: false, affectsServers: false };
+  const facts = { expectsElection: false, affectsServers: false };
 
   test.each([passing, failing(loss)])(
     'takes the $verdict without a restart if the run with one fails',
@@ -152,5 +152,5 @@ describe('a change that affects no Redis pod', () => {
 });
 
 test('a change that restarts a single server answers for that restart', async () => {
-  expect((await decide([failing(loss)], { canFailOver: false })).report.verdict).toBe('fail');
+  expect((await decide([failing(loss)], { expectsElection: false })).report.verdict).toBe('fail');
 });

@@ -4,10 +4,10 @@ import { isAtRest, ownedKinds, ownedWorkloads } from '../../../kube/owned-worklo
 import { podState } from '../../../kube/pod-state.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { minPodsWithReplicas } from '../../../model/redundancy.ts';
 import { quantity } from '../../../model/text/quantity.ts';
 import { partOf } from '../../../source/parts/part.ts';
 import { sentinelContainer } from '../../../source/parts/server-container.ts';
-import { minPodsWithReplicas } from '../../../source/parts/wanted-pods.ts';
 import { isRedisResource } from '../../../source/select/select-redis.ts';
 import { isLasting } from '../../../topology/state.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
