@@ -8,6 +8,7 @@ import { type Storage, storageOf } from '../../kube/resolved/volumes.ts';
 import { cachedByObject } from '../../model/collections.ts';
 import { asList, asMap, canonicalJson, valueAt } from '../../model/json-value.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 import { declaredPodNames } from '../../source/parts/declared-pods.ts';
 import { nodesConfOf } from '../../source/server/mistakes.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
@@ -47,11 +48,11 @@ function writtenFiles(server: Subject): readonly string[] {
 }
 
 function usesOf(server: Subject): readonly Use[] {
-  const { container, workload, replicas, namespace } = server;
+  const { container, workload, namespace } = server;
   const pods =
     workload.kind === 'StatefulSet'
       ? declaredPodNames(workload)
-      : ['first', 'second'].slice(0, replicas ?? 1);
+      : ['first', 'second'].slice(0, replicasOf(workload));
   return writtenFiles(server).flatMap((path) => {
     const mount = mountAt(container, path);
     const inVolume = mount && pathInVolume(mount, path);
