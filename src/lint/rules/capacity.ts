@@ -1,16 +1,16 @@
 import { largestShareOfEmptyMib } from '../../expectations/capacity.ts';
 import { below } from '../../kube/resolved/origin.ts';
+import { memoryLimitBytes } from '../../kube/validation/quantity.ts';
 import { configBytes } from '../../model/directives.ts';
 import { supplyText } from '../../model/event/settings.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
 import * as remedies from '../../remedy/remedies.ts';
-import { memoryLimitBytes } from '../../source/server/facts.ts';
 import { persistenceOf } from '../../source/server/persistence.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { isInStart, suppliesOf } from '../../source/server/supplied.ts';
 import { type LintRule, originOf } from '../rule.ts';
-import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
+import { hasSeveralPods, mayBeReplica, redundancyOf, type Subject } from '../subject.ts';
 
 /** The rest of the limit is for copy-on-write, buffers and fragmentation. */
 const maxShareOfLimit = 0.8;
@@ -20,7 +20,7 @@ const sampleMib = 256;
 const limitPath = ['resources', 'limits', 'memory'];
 
 function limitBytes({ container }: Subject): number {
-  return memoryLimitBytes(container);
+  return memoryLimitBytes(container.spec);
 }
 
 export function shardsOf({ isCluster, replicas }: Subject): number {
@@ -54,14 +54,14 @@ function filledTo(bytes: number, server: Subject): string {
 
 /** Whether the server's pods stand in for each other, so that losing several at once matters. */
 function isRedundant(server: Subject): boolean {
-  return hasSeveralPods(server) && (server.kind === 'sentinel' || isReplicated(server));
+  return hasSeveralPods(server) && (server.kind === 'sentinel' || mayBeReplica(server));
 }
 
 export const capacityRules: readonly LintRule[] = [
   {
     id: 'no-room-for-fork',
     severity: 'warning',
-    description: 'maxmemory is over 80 % of the memory limit of a server that forks',
+    description: 'maxmemory is over the memory limit, or over 80 % of it in a server that forks',
     fix: {
       summary: 'Set the memory limit to twice maxmemory, or lower maxmemory',
       remedy: remedies.memoryForFork,
@@ -71,11 +71,14 @@ export const capacityRules: readonly LintRule[] = [
     check(server) {
       const [limit, max] = [limitBytes(server), settingValue(server, 'maxmemory') ?? 0];
       if (limit === 0 || max <= limit * maxShareOfLimit) return null;
-      if (!persistenceOf(server).acrossCrash && !isReplicated(server)) return null;
+      const syncs = mayBeReplica(server) || redundancyOf(server).replicas === 'yes';
+      const forks = persistenceOf(server).acrossCrash || syncs;
+      if (!forks && max <= limit) return null;
+      const cause = forks ? 'a snapshot or a full sync under load' : 'its data alone';
       return {
         origin: below(server.container.origin, ...limitPath),
         confirm: filledTo(Math.min(max, limit), server),
-        message: `maxmemory is ${formatBytes(max)} and the limit ${formatBytes(limit)}: a snapshot or a full sync under load can get the server OOM-killed`,
+        message: `maxmemory is ${formatBytes(max)} and the limit ${formatBytes(limit)}: ${cause} can get the server OOM-killed`,
       };
     },
   },

@@ -12,7 +12,7 @@ import { tracedVariable } from '../../source/server/trace.ts';
 import { surelyHas } from '../../source/server/version.ts';
 import { valueGoal } from '../exact-goals.ts';
 import type { LintRule } from '../rule.ts';
-import { isReplicated } from '../subject.ts';
+import { mayBeReplica } from '../subject.ts';
 import { claimMounts } from './claims.ts';
 
 /** Whether the entry point of Redis 8 starts as root, and then becomes the user redis. */
@@ -49,7 +49,7 @@ export const imageRules: readonly LintRule[] = [
       const { container, beforeStart } = server;
       if (
         !dropsRoot(server) ||
-        (persistenceOf(server).acrossCrash === false && !isReplicated(server))
+        (persistenceOf(server).acrossCrash === false && !mayBeReplica(server))
       )
         return null;
       const folder = dataFolderOf(server);

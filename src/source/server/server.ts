@@ -4,6 +4,7 @@ import type { DirectiveName, DirectiveValue } from '../../model/directives.ts';
 import { defaultWord, directiveValue } from '../../model/directives.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { replicasOf } from '../../model/kube/workload.ts';
 import { isPlainImage } from './images.ts';
 import {
   launchesIn,
@@ -192,7 +193,7 @@ function modelsOf(
     return {
       kind,
       workload,
-      replicas: workload.kind === 'DaemonSet' ? null : Number(asMap(workload.spec).replicas ?? 1),
+      replicas: workload.kind === 'DaemonSet' ? null : replicasOf(workload),
       labels: asMap(asMap(asMap(template).metadata).labels),
       container,
       containers,
@@ -234,6 +235,11 @@ export function settingValue<Name extends DirectiveName>(
 export function isNamed(server: Pick<Server, 'setting'>, name: string): boolean {
   const setting = server.setting(name);
   return setting.state !== 'default' && setting.origin !== null;
+}
+
+/** Whether a setting or a visible script gives the server a master to follow, at least at times. */
+export function namesMaster(server: Server): boolean {
+  return isNamed(server, 'replicaof');
 }
 
 /** The folder that the server writes to; null when that is not known. */
