@@ -1,8 +1,8 @@
 import { groupByEach } from '../model/collections.ts';
 import { asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { hasLabels, serviceLabels } from '../model/kube/label-selector.ts';
 import { singleServer } from '../source/parts/data-loss.ts';
+import { reachedBy } from '../source/parts/redis-service.ts';
 import { monitoredHosts, serviceHosts } from '../source/server/monitored-services.ts';
 import { namespacesIn, type Server, serversOf, settingValue } from '../source/server/server.ts';
 import { changedAtRunTime, plainValues, searchableText } from '../source/server/texts.ts';
@@ -161,21 +161,14 @@ function linkSentinels(subjects: readonly Subject[]): void {
 }
 
 function linkSelectors(subjects: readonly Subject[], objects: readonly KubeObject[]): void {
-  const byLabel = groupByEach(subjects, ({ labels }) =>
-    Object.entries(labels).map((label) => label.join('=')),
-  );
+  const byWorkload = Map.groupBy(subjects, ({ workload }) => workload);
   for (const object of objects) {
     const isBudget = object.kind === 'PodDisruptionBudget';
     if (!isBudget && object.kind !== 'Service') continue;
-    const { selector } = asMap(object.spec);
     // A budget's matchExpressions count as met, which can only silence a rule.
-    const wanted = asMap(isBudget ? asMap(selector).matchLabels : serviceLabels(object));
-    const [rarest] = Object.entries(wanted)
-      .map((label) => byLabel.get(label.join('=')) ?? [])
-      .toSorted((a, b) => a.length - b.length);
-    for (const subject of rarest ?? (isBudget ? subjects : [])) {
-      if (hasLabels(subject.labels, wanted)) subject.selectedBy.push(object);
-    }
+    const { matchLabels } = asMap(asMap(object.spec).selector);
+    for (const { workload } of reachedBy(objects, object, isBudget ? { matchLabels } : undefined))
+      for (const subject of byWorkload.get(workload) ?? []) subject.selectedBy.push(object);
   }
 }
 

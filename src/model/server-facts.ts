@@ -32,6 +32,7 @@ export interface ServerFacts {
   readonly port: number;
   /** The command-line client in the server's image, with the options for TLS. It needs a shell. */
   readonly cli: string;
+  readonly login?: LoginKind;
   /** Null if the server requires no password. */
   readonly password: PasswordFacts | null;
   /** The variable with status.podIP. */
@@ -128,6 +129,14 @@ export interface ScriptFacts {
   readonly isKnownByIp: boolean;
   /** The words of a Sentinel's only monitor line. A computed one is null, and one may be `$NAME`. */
   readonly monitor: readonly (string | null)[] | null;
+}
+
+/** What makes a server ask for a password; `unknown` where a Secret, a script or an image hides that. */
+export type LoginKind = 'requirepass' | 'user' | 'aclfile' | 'none' | 'unknown';
+
+/** Whether the server surely asks for a password. */
+export function asksForPassword({ by }: { readonly by: LoginKind }): boolean {
+  return by !== 'none' && by !== 'unknown';
 }
 
 export interface PasswordFacts {

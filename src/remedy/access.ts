@@ -11,19 +11,25 @@ import { settingRemedy } from './settings.ts';
 const passwordLines = ['requirepass PASSWORD', 'masterauth PASSWORD'];
 
 export const samePassword = remedy(
-  { id: 'same-password', title: 'Give masterauth the password of requirepass' },
+  { id: 'same-password', title: "Give masterauth the servers' password" },
   redisConf(...passwordLines),
-  ({ server, servers }) => ({
-    ...directives(server, ...passwordLines),
-    ...(servers.some(
-      ({ kind, password }) =>
-        kind === 'data' &&
-        canonicalJson(password?.secret) !== canonicalJson(server.password?.secret),
-    ) && { question: 'Does the master have the same password as this server?' }),
-    ...(!('requirepass' in server.settings) && {
-      question: 'Do all clients of this server have the password?',
-    }),
-  }),
+  ({ server, servers }) => {
+    // Beside an ACL, or a login that is hidden, requirepass would be a second password.
+    const isByRequirepass = ['none', 'requirepass'].includes(server.login ?? 'none');
+    return {
+      ...directives(server, ...passwordLines.slice(isByRequirepass ? 0 : 1)),
+      ...(servers.some(
+        ({ kind, password }) =>
+          kind === 'data' &&
+          canonicalJson(password?.secret) !== canonicalJson(server.password?.secret),
+      ) && { question: 'Does the master have the same password as this server?' }),
+      ...(!('requirepass' in server.settings || server.password?.variable) && {
+        question: isByRequirepass
+          ? 'Do all clients of this server have the password?'
+          : 'Which Secret has the password, and which user, for masteruser, if it is not default?',
+      }),
+    };
+  },
 );
 
 export const replicaUser = settingRemedy(

@@ -50,7 +50,8 @@ function probeRemedy(id: string, title: string, probe: Probe): Remedy {
 /** Why the probe might fail for ever, or drop a check of the owner's. */
 function doubtAbout({ field }: Probe, server: ServerFacts): string | null {
   const { password, probes } = server;
-  if (server.hasOwnLogin || (server.mayHideLogin && !password))
+  const hasAcl = server.login === 'user' || server.login === 'aclfile';
+  if (server.hasOwnLogin || hasAcl || (server.mayHideLogin && !password))
     return 'How should the probe connect and log in, and may it run PING and INFO?';
   if (loginNote(server).length > 0) return whichLogin;
   if (server.mayLackShell) return 'Does the image have sh and grep? The probe needs both';

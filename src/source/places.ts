@@ -215,7 +215,10 @@ function ofDataServer(server: Server): readonly AnchorCandidate[] {
       posix.isAbsolute(nodesPath) && ephemeralNodesConf(server) !== null ? nodesConf?.origin : null,
     ],
     ['appendonly-off', appendOnly?.words[0] === 'no' ? appendOnly.origin : null],
-    ['requirepass-without-masterauth', lacksMasterauth(server) ? set('requirepass')?.origin : null],
+    [
+      'requirepass-without-masterauth',
+      lacksMasterauth(server) ? set(server.login().by)?.origin : null,
+    ],
     ...addressRewrites(server).map((step): AnchorCandidate => ['address-rewrite', step.origin]),
     ...server.containers
       .flatMap(crlfFiles)

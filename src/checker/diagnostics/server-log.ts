@@ -218,7 +218,7 @@ export function syncRefusal(lines: readonly string[]): LoggedReason | null {
       despiteMasterauth:
         'Let masterauth reach every server, also one that starts as a master, because a failover makes it a replica',
       advice: {
-        summary: 'Set masterauth on every server to the password of requirepass',
+        summary: "Set masterauth on every server to the servers' password",
         remedy: remedies.samePassword,
         at: ['requirepass-without-masterauth', ...inWorkload],
       },

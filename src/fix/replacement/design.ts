@@ -150,9 +150,7 @@ function sentinelsOf(old: OldSetup, { server, facts }: Side): NonNullable<Adapta
   );
   const names = [facts.masterName, ...monitoredNames(old.index, servers), ...asked];
   // A password must not get lost, so an unknown setting counts. Without any, all clients change anyway.
-  const mayHaveOne = ['requirepass', 'user', 'aclfile']
-    .map(server.setting)
-    .some(({ state }) => state !== 'default');
+  const mayHaveOne = server.login().by !== 'none';
   const pods = old.sides.flatMap(({ facts: one }) =>
     one.kind === 'data' ? (one.replicas ?? 0) : [],
   );

@@ -4,6 +4,7 @@ import { keepsRunning } from '../../kube/resolved/containers.ts';
 import { textOf } from '../../kube/resolved/value.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { asksForPassword } from '../../model/server-facts.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { mayHaveClients } from '../../source/parts/services/role-services.ts';
@@ -22,23 +23,7 @@ import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { whenNoReplicaIsNamed } from '../severity.ts';
 import { hasSeveralPods, isReplicated, type Subject } from '../subject.ts';
 
-function hasPassword(server: Server): boolean {
-  const [password] = wordsOf(server, 'requirepass');
-  // An ACL may let the default user in without it.
-  return (
-    password !== undefined &&
-    password !== '' &&
-    isDefault(server, 'aclfile') &&
-    !aclOf(server).includes('nopass')
-  );
-}
-
-function aclOf({ settings }: Server): readonly (string | null)[] {
-  return (
-    settings.directives.findLast(({ name, words }) => name === 'user' && words[0] === 'default')
-      ?.words ?? []
-  );
-}
+const hasPassword = (server: Server): boolean => asksForPassword(server.login());
 
 /** Whether the last of the ACL's rules that covers a command takes it away. */
 function denies(acl: readonly (string | null)[], command: string): boolean {
@@ -95,19 +80,19 @@ export const accessRules: readonly LintRule[] = [
   {
     id: 'masterauth-missing',
     severity: 'error',
-    description: 'replicated servers have requirepass but no masterauth',
+    description: 'replicated servers ask for a password, and have no masterauth',
     fix: {
-      summary: 'Give masterauth the same password as requirepass',
+      summary: "Give masterauth the servers' password",
       remedy: remedies.samePassword,
     },
     confirm: '--fault master-delete',
     of: 'data',
     check(server) {
-      if (!hasPassword(server) || !lacksMasterauth(server)) return null;
+      if (!lacksMasterauth(server)) return null;
       const { changesRole } = server;
       if (!changesRole && !followsItsOwnKind(server) && !followsPassword(server)) return null;
       return {
-        origin: originOf(server, 'requirepass'),
+        origin: originOf(server, server.login().by),
         message: changesRole
           ? `${changesRole} has a password and no masterauth, so it cannot sync as a replica, which a failover makes it`
           : 'no replica can log in to its master, so none has the data',
@@ -125,13 +110,11 @@ export const accessRules: readonly LintRule[] = [
     confirm: '--fault master-delete',
     of: 'data',
     check(server) {
-      const acl = aclOf(server);
       if (!followsItsOwnKind(server) || !isDefault(server, 'masteruser', 'aclfile')) return null;
-      if (!denies(acl, 'psync') || !denies(acl, 'sync') || server.setting('user').state !== 'set')
-        return null;
-      const line = server.settings.directives.find(({ words }) => words === acl);
+      const { rules = [] } = server.login();
+      if (!denies(rules, 'psync') || !denies(rules, 'sync')) return null;
       return {
-        origin: (line ?? server.container).origin,
+        origin: originOf(server, 'user'),
         message: 'the default user may not run PSYNC or SYNC, so no replica gets the data',
       };
     },

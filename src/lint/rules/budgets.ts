@@ -1,18 +1,18 @@
 /** Disruption budgets that each look careful, and still let every copy of some keys be evicted. */
 
 import { stringify } from 'yaml';
-import { podTemplatePath } from '../../kube/pod-template.ts';
 import type { Origin } from '../../kube/resolved/origin.ts';
-import { cachedByObject, groupByEach } from '../../model/collections.ts';
+import { cachedByObject, groupByEach, sum } from '../../model/collections.ts';
 import { asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { yaml } from '../../model/verdict/fix.ts';
+import { type Reached, reachedBy } from '../../source/parts/redis-service.ts';
 import { withoutComments } from '../../source/server/texts.ts';
 import { valueGoal } from '../exact-goals.ts';
 import type { Problem } from '../rule.ts';
 import { type LintRule, wordsOf } from '../rule.ts';
-import { isReplicated, type Namespace, type Subject } from '../subject.ts';
+import { isReplicated, type Namespace, objectsAround, type Subject } from '../subject.ts';
 
 /** Servers that hold copies of each other's keys. */
 interface Copies {
@@ -109,6 +109,11 @@ export function budgetsOf({ selectedBy, labels }: Subject): readonly KubeObject[
   );
 }
 
+/** The workloads whose pods a budget counts. Those of a Job soon end. */
+export function countedBy(budget: KubeObject, objects: readonly KubeObject[]): readonly Reached[] {
+  return reachedBy(objects, budget).filter(({ workload }) => !/Job$/.test(workload.kind));
+}
+
 /** How many healthy pods a budget allows to be evicted. Both percentages are rounded up. */
 export function allowedBy({ spec }: KubeObject, pods: number): number {
   const { maxUnavailable, minAvailable } = asMap(spec);
@@ -121,26 +126,30 @@ export function allowedBy({ spec }: KubeObject, pods: number): number {
 }
 
 /** How many of the servers' pods may be evicted at once; null when the budgets do not say. */
-function evictable(servers: readonly Subject[]): { pods: number; budgets: KubeObject[] } | null {
+function evictable(servers: readonly Subject[], objects: readonly KubeObject[]) {
   // A pod with two budgets cannot be evicted, and several without any are another rule's matter.
   if (servers.some((one) => budgetsOf(one).length > 1)) return null;
   const byBudget = Map.groupBy(servers, (one) => budgetsOf(one)[0]);
   if (byBudget.get(undefined)?.some(({ replicas }) => replicas !== 1)) return null;
   let pods = 0;
+  const others: Reached[] = [];
   for (const [budget, own] of byBudget) {
-    // A budget also counts the Sentinels that it selects.
-    const sentinels = own
-      .flatMap((one) => one.sentinels)
-      .filter((one) => budget && budgetsOf(one).includes(budget));
-    const allowed = budget ? allowedBy(budget, podsOf([...own, ...sentinels])) : podsOf(own);
+    const counted = budget ? countedBy(budget, objects) : [];
+    others.push(...counted.filter(({ part }) => part !== 'server'));
+    const all = sum(counted.map(({ workload }) => Number(asMap(workload.spec).replicas ?? 1)));
+    const allowed = budget ? allowedBy(budget, all) : podsOf(own);
     pods += Math.min(podsOf(own), allowed);
   }
   const budgets = [...byBudget.keys()].filter((budget) => budget !== undefined);
-  return budgets.length > 0 ? { pods, budgets } : null;
+  return budgets.length > 0 ? { pods, budgets, others } : null;
 }
 
 /** A selector for the pods of these servers and no others; null when their labels allow none. */
-function selectorFor(servers: readonly Subject[], { objects }: Namespace): JsonMap | null {
+function selectorFor(
+  servers: readonly Subject[],
+  budget: KubeObject,
+  { objects }: Namespace,
+): JsonMap | null {
   const workloads = servers.map(({ workload }) => workload);
   const [first = {}, ...rest] = workloads.map((one) =>
     asMap(valueAt(one, ['spec', 'selector', 'matchLabels'])),
@@ -151,11 +160,9 @@ function selectorFor(servers: readonly Subject[], { objects }: Namespace): JsonM
       const values = [...new Set([first, ...rest].map((labels) => String(labels[key])))];
       return { key, operator: 'In', values };
     });
-  const selectsOther = objects.some((object) => {
-    const path = workloads.includes(object) ? null : podTemplatePath(object);
-    const labels = path && asMap(valueAt(object, [...path, 'metadata', 'labels']));
-    return labels !== null && matchesSelector({ matchExpressions }, labels);
-  });
+  const selectsOther = reachedBy(objects, budget, { matchExpressions }).some(
+    ({ workload }) => !workloads.includes(workload),
+  );
   return matchExpressions.length === 0 || selectsOther ? null : { matchExpressions };
 }
 
@@ -166,7 +173,9 @@ function oneBudget(
 ): Pick<Problem, 'correction' | 'snippet'> {
   const [first] = budgets;
   const coversAll = budgets.length === 1 && servers.every((one) => budgetsOf(one).length === 1);
-  const selector = coversAll ? asMap(first?.spec).selector : selectorFor(servers, namespace);
+  const selector = coversAll
+    ? asMap(first?.spec).selector
+    : first && selectorFor(servers, first, namespace);
   if (first === undefined || selector === null) return { correction: {} };
   const budget = {
     apiVersion: 'policy/v1',
@@ -216,14 +225,21 @@ export const budgetRules: readonly LintRule[] = [
     },
     confirm: '--nodes 3 --fault node-drain',
     of: 'data',
-    check(server) {
+    check(server, _, leftOut) {
       const copies = copiesByServer(server.namespace).get(server);
-      const found = copies && copies.shardPods > 1 ? evictable(copies.servers) : null;
+      const found =
+        copies && copies.shardPods > 1
+          ? evictable(copies.servers, objectsAround(server, leftOut))
+          : null;
       const [budget] = found?.budgets ?? [];
       if (!copies || !found || !budget || !(found.pods >= copies.shardPods)) return null;
+      const others = found.others.map(({ workload }) => workload.metadata.name).join(' and ');
+      const also =
+        others &&
+        `, which ${found.budgets.length > 1 ? 'count' : 'counts'} the pods of ${others} too`;
       return {
         origin: limitOrigin(budget),
-        message: `with the ${namesOf(found.budgets)}, ${found.pods} of the ${podsOf(copies.servers)} servers may be evicted at once, so a drain may take a master together with all its replicas`,
+        message: `with the ${namesOf(found.budgets)}${also}, ${found.pods} of the ${podsOf(copies.servers)} servers may be evicted at once, so a drain may take a master together with all its replicas`,
         ...oneBudget(copies, found.budgets, server.namespace),
       };
     },

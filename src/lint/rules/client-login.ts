@@ -236,9 +236,9 @@ function noPassword(target: Target): ClientProblem | null {
         )
       : [];
   const server = [...masters, ...reached].find((one) =>
-    one.setting('requirepass').state === 'hidden'
-      ? [...one.container.variables.keys()].some(isOfRedis)
-      : wordsOf(one, 'requirepass').some((word) => word !== ''),
+    one.login().by === 'unknown'
+      ? !isDefault(one, 'requirepass') && [...one.container.variables.keys()].some(isOfRedis)
+      : one.login().by !== 'none',
   );
   const hasOne =
     target.login.password !== null ||

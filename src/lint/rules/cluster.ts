@@ -7,7 +7,6 @@ import {
   announcesNoIp,
   ephemeralNodesConf,
   failingReadOfNodesConf,
-  meetsPeers,
   nodesConfOf,
   requiresFullCoverage,
   soleSedRewrite,
@@ -49,13 +48,14 @@ export const clusterRules: readonly LintRule[] = [
     check(server) {
       const file = keptStateFile(server);
       const { inPod, launch, container } = server;
-      if (file === null || !inPod.isComplete || meetsPeers.test(inPod.text)) return null;
+      if (file === null || !inPod.isComplete) return null;
       if (!announcesNoIp(server) || !isDefault(server, 'cluster-announce-hostname')) return null;
       const name = posix.basename(file);
       const touches = inPod.steps.some(
         (step) => step !== launch && [step.text, ...step.words].join().includes(name),
       );
-      if (touches || inPod.text.includes('myself')) return null;
+      if (touches || inPod.text.includes('myself') || server.management.maySend('meet'))
+        return null;
       return {
         origin: launch?.origin ?? container.origin,
         message: `a pod that comes back with a new IP address still has the old one in ${file}, and sends clients there`,
@@ -106,7 +106,7 @@ export const clusterRules: readonly LintRule[] = [
       const file = ephemeralNodesConf(server);
       if (file === null) return null;
       // Such a set-up replaces its nodes on purpose, or links the file to a volume.
-      if (/\bcluster\W+forget\b|\bdel-node\b|\bln\s/i.test(server.inPod.text)) return null;
+      if (server.management.maySend('forget') || /\bln\s/i.test(server.inPod.text)) return null;
       const isMoved = settingValue(server, 'cluster-config-file', '')?.startsWith('/');
       const volume = isMoved ? null : mountAt(server.container, file);
       return {
@@ -152,7 +152,7 @@ export const clusterRules: readonly LintRule[] = [
     confirm: '--fault all-delete --claims one-pod,all',
     of: 'data',
     check(server) {
-      const { inPod, namespace, container } = server;
+      const { inPod, management, container } = server;
       const announced = server.setting('cluster-announce-ip');
       const moves =
         announced.state === 'default' ||
@@ -160,7 +160,7 @@ export const clusterRules: readonly LintRule[] = [
         unexpandedDirectives(server).some(({ name }) => name === 'cluster-announce-ip');
       if (!moves || keptStateFile(server) === null || !hasSeveralPods(server)) return null;
       const looksUp = /\b(getent|nslookup|dig|kubectl|curl)\b/.test(inPod.text);
-      if (!inPod.isComplete || looksUp || namespace.mentions(meetsPeers)) return null;
+      if (!inPod.isComplete || looksUp || management.maySend('meet')) return null;
       return {
         origin: container.origin,
         message:

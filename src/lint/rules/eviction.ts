@@ -1,16 +1,14 @@
 /** A pod that a node evicts too readily, and one that no drain can evict. */
 
-import { podTemplatePath } from '../../kube/pod-template.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { quantityOf } from '../../kube/validation/quantity.ts';
 import { sum } from '../../model/collections.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import type { LintRule } from '../rule.ts';
 import { objectsAround } from '../subject.ts';
-import { allowedBy, budgetsOf, limitOrigin, namesOf } from './budgets.ts';
+import { allowedBy, budgetsOf, countedBy, limitOrigin, namesOf } from './budgets.ts';
 
 /** The memory request of a container or a whole pod. Kubernetes takes the limit where none is given. */
 export function memoryRequestOf({ resources }: JsonMap): unknown {
@@ -70,14 +68,10 @@ export const memoryRequestRule: LintRule = {
 const manyPods = 1_000_000;
 
 /** The pods that a budget counts, also those of workloads that run no server. */
-function coveredPods({ spec }: KubeObject, objects: readonly KubeObject[]): number {
+function coveredPods(budget: KubeObject, objects: readonly KubeObject[]): number {
   const scaled = new Set(objects.map((one) => valueAt(one.spec, ['scaleTargetRef', 'name'])));
   return sum(
-    objects.map((object) => {
-      const path = podTemplatePath(object);
-      if (path === null || /Job$/.test(object.kind)) return 0;
-      const labels = asMap(valueAt(object, [...path, 'metadata', 'labels']));
-      if (!matchesSelector(asMap(spec).selector, labels)) return 0;
+    countedBy(budget, objects).map(({ workload: object }) => {
       const isOpen = object.kind === 'DaemonSet' || scaled.has(object.metadata.name);
       return isOpen ? manyPods : Number(asMap(object.spec).replicas ?? 1);
     }),

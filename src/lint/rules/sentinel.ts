@@ -6,7 +6,6 @@ import { secondStart } from '../../source/server/second-start.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { whenBesideServer, whenMasterReturnsEmpty, whenQuorumIsLost } from '../severity.ts';
 
-const resets = /\bsentinel\W+reset\b/i;
 /** Sentinel's own default. */
 const slowDetectionMs = 30_000;
 
@@ -69,12 +68,13 @@ export const sentinelRules: readonly LintRule[] = [
     confirm: '--fault master-delete',
     of: 'sentinel',
     check(server) {
-      const { settings, container, namespace } = server;
+      const { settings, container, watched } = server;
       const announced = server.setting('sentinel announce-ip');
       const moves =
         announced.state === 'default' || (announced.state === 'set' && announced.isPodAddress);
       if (!moves || !isDefault(server, 'sentinel myid') || container.pod.hostNetwork) return null;
-      if (!settings.file?.startsWith('/') || namespace.mentions(resets)) return null;
+      const isReset = [server, ...watched].some((one) => one.management.maySend('reset-sentinel'));
+      if (!settings.file?.startsWith('/') || isReset) return null;
       const second = secondStart(server, settings.file, 'pod');
       if (second.file !== 'replaced') return null;
       return {

@@ -1,6 +1,6 @@
-import { operatorOwner } from '../../kube/owned-workloads.ts';
 import { mountAt } from '../../kube/resolved/mounts.ts';
 import { below } from '../../kube/resolved/origin.ts';
+import { cachedByObject } from '../../model/collections.ts';
 import { asMap } from '../../model/json-value.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { mayKeepData } from '../../source/parts/data-loss.ts';
@@ -49,19 +49,20 @@ function lacksClaim(server: Subject): boolean {
   return !hasDataVolume(server) && !mayMeanOtherFolder(server);
 }
 
-const promotion = /\b(replica|slave)of\W+no\W+one\b/i;
+const mayPromote = cachedByObject(({ servers }: Subject['namespace']) =>
+  servers.some(({ management }) => management.maySend('promote')),
+);
 
 /** Whether the server surely runs a master, and no Sentinel, cluster, operator or script promotes another. */
 function isFixedMaster(server: Subject): boolean {
-  const { namespace, workload, replicas } = server;
+  const { namespace, replicas } = server;
   const isAlone = namespace.servers.length === 1 && !isOnlyReplica(server);
   return (
     replicas !== 0 &&
     (isAlone || isDefault(server, 'replicaof')) &&
     namespace.sentinelPods(null) === 0 &&
     namespace.clusterWorkloads === 0 &&
-    !operatorOwner(workload) &&
-    !namespace.mentions(promotion)
+    !mayPromote(namespace)
   );
 }
 

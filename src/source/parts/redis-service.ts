@@ -1,10 +1,21 @@
 import { isMasterServiceName } from '../../expectations/master-service.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
+import { indexOf } from '../../kube/resolved/objects.ts';
 import { isHeadless, podPortOf, portsOf, serviceSpecOf } from '../../kube/service-ports.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import { compareNames, type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
-import { serviceSelects } from '../../model/kube/label-selector.ts';
-import { type DeclaredServer, declaredSentinel, declaredServer } from './declared-servers.ts';
+import { matchesSelector, serviceSelects } from '../../model/kube/label-selector.ts';
+import { isProxyProgram } from '../routes/proxy-program.ts';
+import { selectorOf } from '../select/attached-objects.ts';
+import { podLabelsOf } from '../select/object-facts.ts';
+import { selectedExactlyBy } from '../select/pod-selectors.ts';
+import {
+  type DeclaredServer,
+  declaredSentinel,
+  declaredServer,
+  serverContainers,
+} from './declared-servers.ts';
 import { exporterPorts } from './exporters.ts';
 import { partLabel } from './part.ts';
 import { busOffset, redisPort, sentinelPort } from './server-container.ts';
@@ -223,6 +234,32 @@ function headlessPort(
     otherPorts.includes(entry.port) ? [] : entry.port,
   );
   return isComputed && !listed.includes(port) ? (listed[0] ?? port) : port;
+}
+
+/** A workload whose pods a selector reaches. */
+export interface Reached {
+  readonly workload: KubeObject;
+  /** A pod with several programs is the first of these that it runs. */
+  readonly part: 'server' | 'sentinel' | 'proxy' | 'other';
+}
+
+/** The workloads, among all, whose pods a Service or a budget selects by their template's labels. */
+export function reachedBy(
+  objects: readonly KubeObject[],
+  owner: KubeObject,
+  selector: unknown = selectorOf(owner),
+): readonly Reached[] {
+  return selectedExactlyBy(indexOf(objects), owner, selector)
+    .filter((workload) => matchesSelector(selector, podLabelsOf(workload)))
+    .map((workload) => ({
+      workload,
+      // Few callers ask, and the answer takes a reading of the pod's scripts.
+      get part() {
+        if (serverContainers(objects, workload, 'data').size > 0) return 'server';
+        if (serverContainers(objects, workload, 'sentinel').size > 0) return 'sentinel';
+        return containersIn(workload).some(isProxyProgram) ? 'proxy' : 'other';
+      },
+    }));
 }
 
 export function selects(service: KubeObject, workload: KubeObject): boolean {

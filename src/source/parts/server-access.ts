@@ -57,6 +57,7 @@ export function requireAccess(
         `the Redis servers ask for a client certificate (tls-auth-clients, by default yes), and the run has none; pass it with ${ca === null ? '--tls and ' : ''}--tls-client secret:NAME or --tls-client file:CERTIFICATE,KEY`,
       );
     }
+    if (model.login().by === 'none') continue;
     const acl = fileAt(model.container, firstWord(last('aclfile')));
     const defaultUser = [
       ...likelyLines(model, 'user'),

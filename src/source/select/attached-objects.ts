@@ -103,17 +103,6 @@ export function calledServices(
     );
 }
 
-/** The workloads that get some of a Service's traffic. A port's name leads only to pods that have it. */
-export function backendsOf(index: SourceIndex, service: KubeObject): readonly KubeObject[] {
-  const targets = targetsOf(service);
-  return selectedExactlyBy(index, service, serviceSelector(service)).filter(
-    (workload) =>
-      !isBatch(workload) &&
-      (targets.length === 0 ||
-        targets.some((one) => typeof one === 'number' || declaredPorts(workload).includes(one))),
-  );
-}
-
 /**
  * The Services, policies and budgets that select no workload of the source, and are meant for
  * Redis: for an operator's pods, for endpoints that a program sets, or with a wrong selector.

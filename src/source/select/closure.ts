@@ -5,7 +5,6 @@ import { isCustomResource } from '../../kube/scope.ts';
 import { valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import {
-  backendsOf,
   calledServices,
   governingObjects,
   isServiceFor,
@@ -16,7 +15,7 @@ import {
 } from './attached-objects.ts';
 import { namedObjects, needsDriver, podReferences } from './named-objects.ts';
 import { isBatch, textsIn } from './object-facts.ts';
-import { selectedExactlyBy } from './pod-selectors.ts';
+import { backendsOf, selectedExactlyBy } from './pod-selectors.ts';
 import { type Core, isUnfilled, makersOf, supportingWorkloads } from './supporting-workloads.ts';
 
 export interface ClosureOptions {

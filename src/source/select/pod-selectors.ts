@@ -8,7 +8,7 @@ import {
   satisfies,
   serviceLabels,
 } from '../../model/kube/label-selector.ts';
-import { podLabelsOf } from './object-facts.ts';
+import { isBatch, podLabelsOf } from './object-facts.ts';
 
 const podNameLabel = 'statefulset.kubernetes.io/pod-name';
 /** Kubernetes adds these labels to a workload's pods. */
@@ -58,6 +58,17 @@ export function selectedExactlyBy(
   const wanted = requirementsOf(selector);
   return candidatesFor(index, wanted).filter(
     (workload) => index.areNear(owner, workload) && wanted.every((one) => isMet(one, workload)),
+  );
+}
+
+/** The workloads that get some of a Service's traffic. A port's name leads only to pods that have it. */
+export function backendsOf(index: SourceIndex, service: KubeObject): readonly KubeObject[] {
+  const targets = targetsOf(service);
+  return selectedExactlyBy(index, service, serviceSelector(service)).filter(
+    (workload) =>
+      !isBatch(workload) &&
+      (targets.length === 0 ||
+        targets.some((one) => typeof one === 'number' || declaredPorts(workload).includes(one))),
   );
 }
 

@@ -9,10 +9,15 @@ import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isForWrites, listenerOf, runsOnlyProxy } from '../routes/proxy-program.ts';
 import { mayWrite, rulesOf, writingVerbs } from './accounts.ts';
-import { backendsOf } from './attached-objects.ts';
 import { podReferences, type Reference } from './named-objects.ts';
 import { groupOf, isBatch, ownNameOf, redisWord, textsIn } from './object-facts.ts';
-import { selectedBy, selectedExactlyBy, serviceSelector, targetsOf } from './pod-selectors.ts';
+import {
+  backendsOf,
+  selectedBy,
+  selectedExactlyBy,
+  serviceSelector,
+  targetsOf,
+} from './pod-selectors.ts';
 import { hasWord, podTexts } from './pod-texts.ts';
 
 /** The servers under test, or the resources from which an operator makes them. */

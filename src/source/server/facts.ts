@@ -63,6 +63,7 @@ export function factsOf(
     ],
     port,
     cli,
+    login: server.login().by,
     password: passwordFacts(server),
     podIpVariable: plainWord(podIpVariableOf(container)),
     announcesPodIp: announced.state === 'set' && announced.isPodAddress,

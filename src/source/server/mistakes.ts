@@ -11,7 +11,7 @@ import type { Container } from '../../kube/resolved/pod.ts';
 import { isPlain } from '../../kube/resolved/value.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { votesNeeded } from '../../model/server-facts.ts';
+import { asksForPassword, votesNeeded } from '../../model/server-facts.ts';
 import { signOfLogin } from '../../model/text/password-names.ts';
 import { meantDirective } from './directive-names.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
@@ -134,8 +134,6 @@ export function asksPeers({ beforeStart: { text } }: Server): boolean {
   return otherClient.test(text) || (/-cli\b/.test(text) && roleCommand.test(text));
 }
 
-export const meetsPeers = /\bcluster\W+meet\b/i;
-
 export function announcesNoIp(server: Server): boolean {
   return server.setting('cluster-announce-ip').state === 'default';
 }
@@ -148,10 +146,7 @@ export function requiresFullCoverage(server: Server): boolean {
 }
 
 export function lacksMasterauth(server: Server): boolean {
-  return (
-    server.setting('requirepass').state !== 'default' &&
-    server.setting('masterauth').state === 'default'
-  );
+  return asksForPassword(server.login()) && server.setting('masterauth').state === 'default';
 }
 
 /** The setting whose 0 switches the write fence off; null with a fence, or when that is not known. */

@@ -1,4 +1,4 @@
-/** Whether a server's pod may change a running server or Sentinel, once its start has ended. */
+/** Whether a server's pod or its managers may change it, once its start has ended. */
 import { keepsRunning } from '../../kube/resolved/containers.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { exporterPorts } from '../parts/exporters.ts';
@@ -19,7 +19,8 @@ export function mayRepair(server: Server, all: readonly Server[]): boolean {
     commandOf(container).endsWith('/pod.cjs role-labeller');
   return (
     !onlyReads(server.container, start, lateSteps(start), readingQueries) ||
-    containers.filter(keepsRunning).some((one) => !isPassive(one) || hasActiveHandler(one))
+    containers.filter(keepsRunning).some((one) => !isPassive(one) || hasActiveHandler(one)) ||
+    server.management.managers().length > 0
   );
 }
 

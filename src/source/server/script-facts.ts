@@ -1,7 +1,8 @@
 /** What a remedy must know before it adds commands to a server's start. */
 import { fieldAt } from '../../model/json-value.ts';
 import type { ScriptFacts } from '../../model/server-facts.ts';
-import { asksPeers, isConfigReadOnly, meetsPeers } from './mistakes.ts';
+import { repairCommands } from './management.ts';
+import { asksPeers, isConfigReadOnly } from './mistakes.ts';
 import type { Server } from './server.ts';
 import { plainWord } from './start-facts.ts';
 
@@ -9,7 +10,7 @@ export function scriptFacts(server: Server): ScriptFacts {
   const { container, inPod, launch } = server;
   return {
     asksPeers: asksPeers(server),
-    meetsPeers: meetsPeers.test(inPod.text),
+    meetsPeers: repairCommands.meet.test(inPod.text),
     isConfigReadOnly: isConfigReadOnly(server),
     isInBackground: launch?.end === '&' || server.sharesContainer,
     hasPodHostName: !container.pod.hostNetwork && !container.pod.setHostnameAsFQDN,

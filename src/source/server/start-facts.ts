@@ -127,6 +127,7 @@ function isQuotable(words: readonly string[]): boolean {
 export function passwordFacts(server: Server): PasswordFacts | null {
   const { container, beforeStart } = server;
   const setting = server.setting('requirepass');
+  const { by, variable } = server.login();
   const { variables, unknownSources } = container;
   const given = ['command', 'args'].flatMap((field) => asList(container.spec[field])).join(' ');
   const [, named] =
@@ -139,13 +140,15 @@ export function passwordFacts(server: Server): PasswordFacts | null {
     `${given}\n${server.start.text}`.includes(String(named)) &&
     !new RegExp(`${named}:?=|\\bread\\b`).test(server.start.text);
   const usual = ['REDIS_PASSWORD', 'VALKEY_PASSWORD'];
-  const source = [named, 'REDISCLI_AUTH', ...usual].find(
+  const isAcl = by === 'user' || by === 'aclfile';
+  const candidates = isAcl ? [variable, named] : [named, 'REDISCLI_AUTH', ...usual];
+  const source = candidates.find(
     (name) => name !== undefined && (variables.has(name) || (isInherited && name === named)),
   );
   const isAbsent =
     setting.state === 'default' ||
     (setting.state === 'set' ? setting.words[0] === '' : setting.origin === null && !source);
-  if (isAbsent) return null;
+  if (isAbsent && !isAcl) return null;
   const from = variables.get(source ?? '')?.from;
   const [name, key] = from?.kind === 'Secret' ? [plainWord(from.name), plainWord(from.key)] : [];
   const fileVariable = source

@@ -263,6 +263,10 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
       {
         ...withoutClaim,
         files: { 'promote.sh': 'redis-cli replicaof no one' },
+        container: {
+          ...withoutClaim.container,
+          lifecycle: { preStop: shell('sh /conf/promote.sh') },
+        },
         others: [replica()],
       },
     ],

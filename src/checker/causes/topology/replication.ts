@@ -30,7 +30,10 @@ function adviceForRefusal(context: CauseContext): Advice | undefined {
   const servers = context.servers?.filter(({ kind }) => kind === 'data') ?? [];
   const isSet =
     servers.length > 0 &&
-    servers.every(({ settings }) => settings.masterauth && settings.requirepass);
+    servers.every(
+      ({ settings, login = 'none' }) =>
+        settings.masterauth && (settings.requirepass || login !== 'none'),
+    );
   return summary && isSet ? { summary, at: ['directive masterauth', ...inScript] } : advice;
 }
 
@@ -255,7 +258,7 @@ export const replicationCauses = [
       at: inWorkload,
       withPassword: {
         summary:
-          "Set masterauth on every server to the password of requirepass; if you have done so already, the replica's log says why the sync fails",
+          "Set masterauth on every server to the servers' password; if you have done so already, the replica's log says why the sync fails",
         remedy: remedies.samePassword,
         rest: readReplicaLog,
         at: ['requirepass-without-masterauth', ...inWorkload],

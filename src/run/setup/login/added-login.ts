@@ -3,6 +3,7 @@
 import { UsageError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan, SetupPlan } from '../../../model/plan.ts';
+import { asksForPassword } from '../../../model/server-facts.ts';
 import { type Candidates, candidatesOf } from '../../../source/login/candidates.ts';
 import type { Credentials } from '../../../source/login/credentials.ts';
 import { markedPart, serversIn } from '../../../source/parts/redis-service.ts';
@@ -46,8 +47,7 @@ function onlyNewPassword(
   const servers = serversOf(objects).filter(
     ({ kind, workload }) => kind === 'data' && markedPart(workload) === 'redis',
   );
-  const isRequired =
-    servers.length > 0 && servers.every((one) => one.setting('requirepass').state === 'set');
+  const isRequired = servers.length > 0 && servers.every((one) => asksForPassword(one.login()));
   return only && !other && isRequired ? only.value : null;
 }
 

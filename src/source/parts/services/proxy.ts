@@ -11,7 +11,14 @@ import { declaredPorts } from '../../server/signs.ts';
 import type { Setup } from '../../setup.ts';
 import { namesServers, neighboursOf, servesNeighbours } from '../neighbours.ts';
 import { partOf } from '../part.ts';
-import { markedPart, podOf, type ServicePort, selects, serviceOf } from '../redis-service.ts';
+import {
+  markedPart,
+  podOf,
+  reachedBy,
+  type ServicePort,
+  selects,
+  serviceOf,
+} from '../redis-service.ts';
 import { redisPort } from '../server-container.ts';
 import { workloadsOf } from '../wanted-pods.ts';
 import type { ClientSource } from './service-clients.ts';
@@ -19,6 +26,7 @@ import type { ClientSource } from './service-clients.ts';
 /**
  * The Service of a proxy: the first on Redis's port that selects a workload without a server, or
  * else one that leads to a known proxy program for these servers, on any port and also in their pods.
+ * A Service that selects servers along with other pods comes last.
  * @param among by default the Services that are not named for reads, because those may lead to replicas
  */
 export function proxyService(
@@ -27,13 +35,29 @@ export function proxyService(
   among: readonly KubeObject[] = notForReads(objects),
 ): ServicePort | null {
   const others = othersOf(objects, servers);
-  const onPort = among.filter((object) =>
-    portsOf(object).some((one) => one.port === redisPort && isForWrites([], one)),
+  const isShared = (service: KubeObject) => {
+    const reached = reachedBy(objects, service);
+    return (
+      reached.some(({ workload }) => servers.includes(workload)) &&
+      reached.some(({ workload, part }) => others.includes(workload) && part !== 'sentinel')
+    );
+  };
+  const firstOf = (services: readonly KubeObject[]) => {
+    const onPort = services.filter((object) =>
+      portsOf(object).some((one) => one.port === redisPort && isForWrites([], one)),
+    );
+    const found = serviceOf(onPort, others, { usual: redisPort, server: proxyPort });
+    if (found?.leads && found.port === redisPort) return { name: found.name, port: found.port };
+    const ports = writablePorts(objects, servers, services, 'proxy');
+    return ports.find(({ port }) => port === redisPort) ?? ports[0] ?? null;
+  };
+  const services = among.filter(({ kind }) => kind === 'Service');
+  const shared = services.filter(isShared);
+  // A headless Service that also selects the servers is only their pods' domain.
+  return (
+    firstOf(services.filter((one) => !shared.includes(one))) ??
+    firstOf(shared.filter((one) => !isHeadless(one)))
   );
-  const found = serviceOf(onPort, others, { usual: redisPort, server: proxyPort });
-  if (found?.leads && found.port === redisPort) return { name: found.name, port: found.port };
-  const ports = writablePorts(objects, servers, among, 'proxy');
-  return ports.find(({ port }) => port === redisPort) ?? ports[0] ?? null;
 }
 
 /** A Service's port that may lead to a proxy for these servers, or to the program beside it. */
@@ -111,7 +135,7 @@ export function behind(
   const service = objects.find(
     (one) => one.kind === 'Service' && one.metadata.name === proxy?.name,
   );
-  return objects.filter((one) => service && podTemplatePath(one) !== null && selects(service, one));
+  return service ? reachedBy(objects, service).map(({ workload }) => workload) : [];
 }
 
 function notForReads(objects: readonly KubeObject[]): readonly KubeObject[] {

@@ -1,0 +1,48 @@
+/** What may repair a running server: its own pods, other workloads, or an operator. */
+import { operatorOwner } from '../../kube/owned-workloads.ts';
+import { indexOf } from '../../kube/resolved/objects.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { hasWord, podTexts } from '../select/pod-texts.ts';
+import { administration, hostsOf, supportingWorkloads } from '../select/supporting-workloads.ts';
+
+export const repairCommands = {
+  forget: /\bcluster\W+forget\b|\bdel-node\b/i,
+  meet: /\bcluster\W+meet\b/i,
+  promote: /\b(replica|slave)of\W+no\W+one\b/i,
+  'reset-sentinel': /\bsentinel\W+reset\b/i,
+} as const;
+
+export interface Management {
+  /** The workloads without a server that administer this one. A Job, which runs once, is none. */
+  managers(): readonly KubeObject[];
+  /** Whether any pod may send the command. An operator's image hides what it sends, so it may. */
+  maySend(command: keyof typeof repairCommands): boolean;
+}
+
+/** Returns a look-up that reads nothing until it is asked. `ownScript` is what the server's pod runs. */
+export function managementIn(objects: readonly KubeObject[], servers: readonly KubeObject[]) {
+  const textsOf = (workload: KubeObject) => podTexts(indexOf(objects), workload);
+  const names = (sender: KubeObject, some: readonly KubeObject[]) =>
+    hostsOf(indexOf(objects), some).some((host) => hasWord(textsOf(sender).configuration, host));
+  const known = new Map<RegExp, readonly KubeObject[]>();
+  /** A workload without a server that names none may find any of them. */
+  const sendersTo = (workload: KubeObject, command: RegExp) => {
+    const core = { servers, neighbours: [], ports: [] };
+    const senders =
+      known.get(command) ??
+      [...new Set(servers), ...supportingWorkloads(indexOf(objects), core)].filter(
+        (one) => one.kind !== 'Job' && command.test(textsOf(one).script),
+      );
+    known.set(command, senders);
+    const isFor = (one: KubeObject) =>
+      one === workload || names(one, [workload]) || !(servers.includes(one) || names(one, servers));
+    return senders.filter((one) => indexOf(objects).areNear(one, workload) && isFor(one));
+  };
+  return (workload: KubeObject, ownScript: string): Management => ({
+    managers: () => sendersTo(workload, administration).filter((one) => !servers.includes(one)),
+    maySend: (command) =>
+      operatorOwner(workload) !== undefined ||
+      repairCommands[command].test(ownScript) ||
+      sendersTo(workload, repairCommands[command]).length > 0,
+  });
+}
