@@ -1,4 +1,6 @@
 /** Remedies for Sentinels, and for the names by which they know the servers. */
+
+import { replicasOf } from '../model/kube/workload.ts';
 import { majorityOf, type ServerFacts } from '../model/server-facts.ts';
 import { sentinelConf, shell } from '../model/verdict/fix.ts';
 import { directives, ownValue, settingGoal } from './directives.ts';
@@ -7,7 +9,7 @@ import { dataServerOf, podsOf } from './forms.ts';
 import type { Goal } from './goal.ts';
 import { type Correction, type Hazard, type OwnSetup, remedy, together } from './remedy.ts';
 import { atStart, headlessNote, monitoredPod } from './script-forms.ts';
-import { asStatefulSet, namedNamespace, replicasOf } from './workload.ts';
+import { asStatefulSet, namedNamespace } from './workload.ts';
 
 /** @param grows the patch adds Sentinels, of which the old quorum would be a minority */
 function majorityQuorum(server: ServerFacts, majority: number, grows: boolean): Correction {

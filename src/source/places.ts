@@ -217,7 +217,10 @@ function ofDataServer(server: Server): readonly AnchorCandidate[] {
       'appendonly-off',
       settingValue(server, 'appendonly') === false ? set('appendonly')?.origin : null,
     ],
-    ['requirepass-without-masterauth', lacksMasterauth(server) ? set('requirepass')?.origin : null],
+    [
+      'requirepass-without-masterauth',
+      lacksMasterauth(server) ? set(server.login().by)?.origin : null,
+    ],
     ...addressRewrites(server).map((step): AnchorCandidate => ['address-rewrite', step.origin]),
     ...server.containers
       .flatMap(crlfFiles)

@@ -1,5 +1,6 @@
+import { replicasOf } from '../../model/kube/workload.ts';
 import type { Fault } from '../fault.ts';
-import { aimedMaster, replicasOf } from '../targets.ts';
+import { aimedMaster } from '../targets.ts';
 import { deleteNeeds, deletePods } from './delete-pods.ts';
 
 /**

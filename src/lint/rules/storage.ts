@@ -1,6 +1,6 @@
-import { operatorOwner } from '../../kube/owned-workloads.ts';
 import { mountAt } from '../../kube/resolved/mounts.ts';
 import { below } from '../../kube/resolved/origin.ts';
+import { cachedByObject } from '../../model/collections.ts';
 import { asMap } from '../../model/json-value.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
@@ -38,18 +38,19 @@ function lacksClaim(server: Subject): boolean {
   return !hasDataVolume(server) && !mayMeanOtherFolder(server);
 }
 
-const promotion = /\b(replica|slave)of\W+no\W+one\b/i;
+const mayPromote = cachedByObject(({ servers }: Subject['namespace']) =>
+  servers.some(({ management }) => management.maySend('promote')),
+);
 
 /** Whether the server surely runs a master, and no Sentinel, cluster, operator or script promotes another. */
 function isFixedMaster(server: Subject): boolean {
-  const { namespace, workload, replicas } = server;
+  const { namespace, replicas } = server;
   const isAlone = namespace.servers.length === 1 && !isOnlyReplica(server);
   return (
     replicas !== 0 &&
     (isAlone || isDefault(server, 'replicaof')) &&
     redundancyOf(server).elector === 'none' &&
-    !operatorOwner(workload) &&
-    !namespace.mentions(promotion)
+    !mayPromote(namespace)
   );
 }
 
