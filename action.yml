@@ -84,6 +84,9 @@ inputs:
   include:
     description: 'with the input only-redis, also deploy this object and what it depends on, as KIND/NAME; one per line'
     required: false
+  exclude:
+    description: 'leave out this workload, which the result names as not tested, as KIND/NAME; one per line'
+    required: false
   images:
     description: 'replace an image of the manifests, on the left, with another, as NAME=NAME; one per line'
     required: false

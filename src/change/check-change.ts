@@ -8,6 +8,7 @@ import { openRuns, type RunsOptions } from '../trials/runs.ts';
 import type { Change } from './change.ts';
 import { writeChangePage } from './change-page.ts';
 import { atChangedValue, differencesOf } from './compare/differences.ts';
+import { noteExcluded } from './compare/excluded.ts';
 import { readChange, withGuardsOfBase } from './compare/read-change.ts';
 import { editedPrograms } from './compare/render-edits.ts';
 import { secondRedis } from './compare/second-redis.ts';
@@ -55,6 +56,7 @@ export async function checkChange(
     state.warn('plan changed', text, inPlan);
   }
   noteRenderEdits(change, state);
+  noteExcluded(plan, change, state);
   const linted = await lintChange(context, change, running === null);
   const differences =
     change.base && change.renderings

@@ -46,6 +46,9 @@ export function clientText({ name, tuned, version }: ClientPlan): string {
   return `${name}${tuned ? ':tuned' : ''}${version ? `@${version}` : ''}`;
 }
 
+/** The app's Service when the plan names no other. */
+export const defaultAppService = 'hit-counter-lb';
+
 /** Whether the set-up consists of our shipped manifests. */
 export function isShipped({
   manifests,

@@ -73,6 +73,12 @@ export function checkConsistency(values: PlanValues, origins: Origins): void {
   if (values.include !== undefined && !values.onlyRedis) {
     refuse('include', 'it brings back an object that --only-redis leaves out; add --only-redis');
   }
+  for (const name of values.exclude ?? []) {
+    if (!own)
+      refuse('exclude', 'it chooses among your own objects; name them with --manifests or --chart');
+    if (values.include?.some((one) => one.toLowerCase() === name.toLowerCase()))
+      refuse('exclude', `include names ${name} too; take it out of one of them`);
+  }
   if (own && values.nodeTimeoutMs !== undefined) {
     refuse(
       'nodeTimeoutMs',

@@ -70,7 +70,12 @@ export function withGuardsOf(plan: Plan, ...others: readonly Plan[]): Plan {
   return {
     ...plan,
     provider: { ...provider, ...(confine !== undefined && { confine }) },
-    setup: { ...plan.setup, ...(drills.length > 0 && { drill: { held } }) },
+    setup: {
+      ...plan.setup,
+      ...(drills.length > 0 && { drill: { held } }),
+      // Only the other side may have an excluded workload, so the check looks for it in both.
+      ...(plan.setup.exclude && { mayLackExcluded: true }),
+    },
   };
 }
 
@@ -125,6 +130,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       ...(values.onlyRedis && { onlyRedis: true }),
       ...(values.dropFields && { dropFields: values.dropFields }),
       ...(values.include && { include: values.include }),
+      ...(values.exclude && { exclude: values.exclude }),
       images: values.images ?? [],
       nodeTimeoutMs: shipped ? (values.nodeTimeoutMs ?? 5000) : null,
       ...(values.storageClass && { storageClass: values.storageClass }),

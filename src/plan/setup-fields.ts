@@ -20,6 +20,13 @@ const authReach = matching(/^env:/, 'variable');
 const tlsReach = matching(/(?<=^file:(.*,)?)[^,]+/, 'file');
 
 /** The plan's settings for what is tested. */
+const objectReferences = listOf(
+  text({
+    expected: 'KIND/NAME, such as Deployment/web',
+    test: (name) => /^[a-z][a-z\d]*\/[^\s/]+$/i.test(name),
+  }),
+);
+
 export const setupFields = {
   topology: field('nothing', {
     path: 'setup.topology',
@@ -175,15 +182,19 @@ export const setupFields = {
     path: 'setup.include',
     flag: 'include',
     placeholder: 'KIND/NAME',
-    codec: listOf(
-      text({
-        expected: 'KIND/NAME, such as Deployment/web',
-        test: (name) => /^[a-z][a-z\d]*\/[^\s/]+$/i.test(name),
-      }),
-    ),
+    codec: objectReferences,
     defaultText: null,
     description: 'with --only-redis, also deploy this object and what it depends on (repeatable)',
     of: (plan) => plan.setup.include ?? null,
+  }),
+  exclude: field('nothing', {
+    path: 'setup.exclude',
+    flag: 'exclude',
+    placeholder: 'KIND/NAME',
+    codec: objectReferences,
+    defaultText: null,
+    description: 'leave out this workload, which the result names as not tested (repeatable)',
+    of: (plan) => plan.setup.exclude ?? null,
   }),
   dropFields: field('nothing', {
     path: 'setup.dropFields',

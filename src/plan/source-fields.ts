@@ -26,6 +26,7 @@ export const sourceFieldIds = [
   'helmfileEnvironment',
   'onlyRedis',
   'include',
+  'exclude',
   'dropFields',
   'namespace',
   'selector',

@@ -44,7 +44,8 @@ export async function prepareSteps(
       wanted ?? plan.provider.namespace ?? where.namespace,
       isPartial,
     );
-    const { objects, ...rest } = isPartial ? selected(whole) : whole;
+    const isSelected = isPartial || (step === own && plan.setup.exclude);
+    const { objects, ...rest } = isSelected ? selected(whole) : whole;
     const what = step.manifests?.replaceAll('\n', ', ') ?? step.chart ?? step.command;
     loaded.push({
       called: step === own ? 'the set-up' : `step ${index + 1} (${what})`,

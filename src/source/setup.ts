@@ -110,7 +110,7 @@ export interface Setup {
   };
   /** `REDIS_MODE` in the pods of image probes; left out when the plan has none. */
   readonly probeRedisMode?: string | undefined;
-  /** What `--only-redis` dropped; absent without that flag. */
+  /** What `--only-redis` or `--exclude` dropped; absent without those flags. */
   readonly leftOut?: readonly KubeObject[];
   /** Left out where no routes are tried: for the shipped set-ups, and with `--existing`. */
   readonly clientSource?: ClientSource;

@@ -68,7 +68,7 @@ export interface SetupChart extends RenderedChart {
 
 export interface Source extends Manifests {
   readonly chart?: SetupChart;
-  /** The objects that `--only-redis` dropped. They are not validated. */
+  /** The objects that `--only-redis` or `--exclude` dropped. They may be invalid. */
   readonly leftOut?: readonly KubeObject[];
 }
 
@@ -141,7 +141,7 @@ async function usersObjects(
     beside,
     chart: selected,
     ...selection
-  } = onlyRedis
+  } = onlyRedis || setup.exclude
     ? selectForPlan(plan, files.objects, whole, where)
     : { beside: files.objects, chart: whole, remarks: [] };
   const chart =

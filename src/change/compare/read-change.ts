@@ -87,7 +87,11 @@ export async function readChange(
       const scripts = render && !ownFile ? await scriptsOf(render.command, workspace) : [];
       if (await isOnlyIn(workspace, settings, scripts)) return null;
       const own = renderingHere(permit(await planFrom(null, settings, defaultProvider)));
-      return { file: ownFile, ...(await read(own, settings, null, asSameRelease(settings, head))) };
+      const alike = withExclusionsOf(plan, own);
+      return {
+        file: ownFile,
+        ...(await read(alike, settings, null, asSameRelease(settings, head))),
+      };
     }).catch(failed);
   const old = await readBase();
   if (old && 'error' in old) {
@@ -192,6 +196,13 @@ async function sideReader({ base, plan, defaultProvider, signal }: ChangeContext
 function renderingHere(plan: Plan): Plan {
   const render = plan.setup.render && { ...plan.setup.render, folder: process.cwd() };
   return render ? { ...plan, setup: { ...plan.setup, render } } : plan;
+}
+
+/** The base leaves out what the head does, or a new `exclude` would seem to remove a workload. */
+function withExclusionsOf(head: Plan, base: Plan): Plan {
+  const exclude = [...new Set([base, head].flatMap(({ setup }) => setup.exclude ?? []))];
+  const setup = { ...base.setup, exclude, mayLackExcluded: true };
+  return exclude.length > 0 ? { ...base, setup } : base;
 }
 
 /** A release name that only comes from a chart's folder says nothing about production. */

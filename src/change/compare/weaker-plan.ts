@@ -60,6 +60,7 @@ const isStricter: Partial<Record<PlanFieldId, (old: PlanValues, now: PlanValues)
   repetitions: (old, now) => Number(now.repetitions) > Number(old.repetitions),
   render: ({ render: old }, { render: now }) =>
     old?.command === now?.command && isWithin(old?.watch, now?.watch),
+  exclude: (old, now) => isWithin(now.exclude, old.exclude),
   probes: (old, now) => isWithin(old.probes, now.probes),
   // A suite may infer the claim all, unless the claims are written.
   claims: (old, now) => isWithin(old.claims ?? ['one-pod', 'all'], now.claims ?? ['one-pod']),

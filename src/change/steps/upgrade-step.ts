@@ -8,7 +8,7 @@ import { warningsOf } from '../../checker/warnings/warnings.ts';
 import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { defaultFault, upgradeFault } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
-import { notTestedPrefix, type Report } from '../../model/report.ts';
+import { excludedSuffix, notTestedPrefix, type Report } from '../../model/report.ts';
 import { isRunRule } from '../../model/setting-rules.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import { isFailure } from '../../model/verdict/finding.ts';
@@ -246,10 +246,10 @@ function warningsBeforeRollout({ report, reportDir }: Trial): readonly string[] 
   return [...warningsOf(run, findings), ...ofSettings].map(({ id }) => id);
 }
 
-/** What the provider could not do as production would. */
+/** What the provider could not do as production would. An exclusion is the user's choice. */
 function gapsOfRun({ needsHelm }: BaseSetup, { environment }: Report): readonly string[] {
   const gaps = environment.fidelity
-    .filter((line) => line.startsWith(notTestedPrefix))
+    .filter((line) => line.startsWith(notTestedPrefix) && !line.endsWith(excludedSuffix))
     .map((line) => line.slice(notTestedPrefix.length));
   const ofChart =
     'the change reaches a template with lookup or IsUpgrade, for which the embedded provider has only the chart’s own Secrets and ConfigMaps; the provider kind tests it';

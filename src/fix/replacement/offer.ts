@@ -104,11 +104,13 @@ async function tryDesign(
     });
     const values = { manifests: files.join('\n'), onlyRedis: true, selector };
     const { setup, faults } = await planFrom(null, { ...emptySource, values }, 'auto');
-    const { images, include, dropFields } = plan.setup;
+    const { images, include, exclude, dropFields } = plan.setup;
     const own = {
       ...setup,
       images,
       ...(include && { include }),
+      // The design may have replaced an excluded workload.
+      ...(exclude && { exclude, mayLackExcluded: true }),
       ...(dropFields && { dropFields }),
     };
     const head = { name: replacementRun, purpose: 'the hardened set-up under your names' };

@@ -199,6 +199,8 @@ export const plan = object('The plan as carried out', {
     onlyRedis: optional(flag('Whether only Redis and what it depends on was deployed')),
     dropFields: optional(list(text('PARENT.FIELD'), 'Unknown fields that the test drops')),
     include: optional(list(text('KIND/NAME'), 'Objects that were deployed with it on request')),
+    exclude: optional(list(text('KIND/NAME'), 'Workloads that were left out on request')),
+    mayLackExcluded: optional(flag('Whether exclude may name a workload of another set-up')),
     images: list(image, 'Replaced images'),
     nodeTimeoutMs: orNull(number('Node timeout of the shipped manifests, ms')),
     storageClass: optional(text('StorageClass of the shipped manifests’ claims')),

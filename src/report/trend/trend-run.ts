@@ -209,6 +209,7 @@ export function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' |
       '--selector': given(setup.selector),
       '--release-name': given(setup.releaseName),
       '--helmfile-environment': given(setup.helmfileEnvironment),
+      '--exclude': given(...(setup.exclude ?? [])),
       '--image': pairs(setup.images),
       '--values': charts.flatMap(({ values }) => given(...[values].flat())),
       '--set': charts.flatMap(({ set = [], setString = [], setFile = [] }) => [

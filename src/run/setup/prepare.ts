@@ -8,7 +8,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { isShipped, type Plan } from '../../model/plan.ts';
+import { defaultAppService, isShipped, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import { releaseHint } from '../../source/gitops/as-manifests.ts';
 import {
@@ -39,7 +39,7 @@ import { appUnderLoad } from './harness/app-under-load.ts';
 import { withBullmq } from './harness/bullmq-app.ts';
 import { awayFromLostNodes } from './harness/control-plane.ts';
 import { renamedForExisting } from './harness/existing-names.ts';
-import { defaultAppService, withExposure, withLoadBalancerSettings } from './harness/exposure.ts';
+import { withExposure, withLoadBalancerSettings } from './harness/exposure.ts';
 import {
   admittingOurPods,
   doorPolicies,

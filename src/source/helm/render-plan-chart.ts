@@ -28,7 +28,7 @@ export async function renderPlanChart(
     return withSecretsLearned(await renderChart(chart, search));
   }
   const keep = (objects: readonly KubeObject[]) => {
-    const choice = { selector: setup.selector, include: setup.include ?? [] };
+    const choice = { selector: setup.selector, include: setup.include, exclude: setup.exclude };
     return selectRedis([...(beside ?? []), ...objects], choice).kept;
   };
   const options = {

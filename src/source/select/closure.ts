@@ -22,6 +22,8 @@ import { type Core, isUnfilled, makersOf, supportingWorkloads } from './supporti
 export interface ClosureOptions {
   /** `KIND/NAME` of each object to keep with all that it needs, as an app is. */
   readonly include?: readonly string[] | undefined;
+  /** `KIND/NAME` of each workload to leave out, with what only it needs. */
+  readonly exclude?: readonly string[] | undefined;
   /** `KIND/NAME` of further objects that belong to Redis. */
   readonly keep?: readonly string[];
   /** Whether the run evicts pods, so that every pod which a budget counts matters. */
@@ -41,7 +43,7 @@ export function closureOf(
   index: SourceIndex,
   all: readonly KubeObject[],
   core: Core,
-  { include = [], keep = [], evicts = false, isServed = () => false }: ClosureOptions,
+  { include = [], exclude = [], keep = [], evicts = false, isServed = () => false }: ClosureOptions,
 ): { readonly kept: ReadonlySet<KubeObject>; readonly remarks: readonly string[] } {
   const selecting = selectingObjects(index);
   const own = new Set(
@@ -51,14 +53,17 @@ export function closureOf(
   const apps = new Set<KubeObject>();
   const remarks = new Set<string>();
   const queue: KubeObject[] = [];
+  const isNew = (object: KubeObject): boolean =>
+    !kept.has(object) && !exclude.some((one) => isCalled(object, one));
   const add = (objects: Iterable<KubeObject>): void => {
     for (const object of objects) {
-      if (!kept.has(object)) queue.push(object);
+      if (!isNew(object)) continue;
+      queue.push(object);
       kept.add(object);
     }
   };
   const addApps = (objects: readonly KubeObject[], why?: string): void => {
-    for (const object of objects.filter((one) => !kept.has(one))) {
+    for (const object of objects.filter(isNew)) {
       apps.add(object);
       if (why) remarks.add(`a test of Redis alone keeps ${objectName(object)}, because ${why}`);
     }

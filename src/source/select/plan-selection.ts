@@ -1,6 +1,6 @@
 /**
- * Applies `--only-redis` to a plan's source, keeps the other objects that the plan needs, and
- * writes the remarks.
+ * Applies `--only-redis` and `--exclude` to a plan's source, keeps the other objects that the plan
+ * needs, and writes the remarks.
  */
 
 import { findFault } from '../../fault/catalogue.ts';
@@ -12,15 +12,19 @@ import { UsageError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import type { Plan } from '../../model/plan.ts';
+import { defaultAppService, isShipped, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import { type Remark, remarksOfKind } from '../../model/remark.ts';
+import { excludedSuffix, notTestedPrefix } from '../../model/report.ts';
 import { closestName } from '../../model/text/suggestion.ts';
+import { markedPart } from '../parts/redis-service.ts';
 import { probedObjects } from '../probe-targets.ts';
 import type { RenderedChart } from '../render/chart.ts';
 import { refuseUnsupported } from '../server/unsupported.ts';
 import { hasUpgrade } from '../upgrade/upgraded-plan.ts';
+import { backendsOf } from './attached-objects.ts';
 import { isCalled } from './closure.ts';
+import { indexWhole, type SplitSource } from './left-out.ts';
 import { podReferences } from './named-objects.ts';
 import { groupOf, textsIn } from './object-facts.ts';
 import { type SelectOptions, selectRedis } from './select-redis.ts';
@@ -47,8 +51,9 @@ interface PlanSelection {
 }
 
 /**
- * The manifests and the chart with only what Redis needs.
- * @throws UsageError for an invalid object that is kept, and for an `--include` that matches nothing
+ * The manifests and the chart without what the plan leaves out.
+ * @throws UsageError for an invalid object that is kept, for an `--include` or `--exclude` that
+ * matches nothing, and for an `--exclude` of a server
  */
 export function selectForPlan(
   plan: Plan,
@@ -60,26 +65,36 @@ export function selectForPlan(
   const { previous, ofSteps = [] } = surroundings;
   const own = [...manifests, ...(chart?.objects ?? [])];
   const hooks = chart?.laterHooks ?? [];
-  // In an upgrade, an included object may be in either set-up, so validate once both are known.
+  const { onlyRedis, include = [], exclude = [], mayLackExcluded } = plan.setup;
+  // In an upgrade, a named object may be in either set-up, so validate once both are known.
   if (previous !== undefined || !hasUpgrade(plan)) {
-    const before = [...ofSteps, ...(previous?.objects ?? []), ...(previous?.leftOut ?? [])];
-    requireIncluded(plan.setup.include ?? [], [...own, ...hooks, ...before]);
+    const known = [...own, ...hooks, ...(previous?.objects ?? []), ...(previous?.leftOut ?? [])];
+    requireNamed('include', include, [...known, ...ofSteps]);
+    if (!mayLackExcluded) requireNamed('exclude', exclude, known);
   }
   const mayRun = hooks.filter((hook) =>
     hookEvents(hook).some((event) => !event.startsWith('test')),
   );
   const selection = selectRedis([...ofSteps, ...own, ...mayRun], optionsOf(plan, surroundings));
+  const excluded = [...own, ...hooks].filter((one) => exclude.some((name) => isCalled(one, name)));
   // Without steps, the caller reports the missing server. With steps, the run would wait for a
   // server, so fail here.
-  if (plan.setup.steps && selection.kept.length === 0 && own.length > 0) {
+  if (
+    onlyRedis &&
+    plan.setup.steps &&
+    selection.kept.length + excluded.length === 0 &&
+    own.length > 0
+  ) {
     refuseUnsupported(own);
     throw new UsageError(
       "only-redis: neither the steps nor the set-up have a Redis server or an operator's resource for one, so all would be left out; name the objects to deploy with --include KIND/NAME",
     );
   }
-  const kept = new Set(selection.kept);
-  const isKept = (object: KubeObject): boolean => kept.has(object);
+  const kept = new Set(onlyRedis ? selection.kept : [...own, ...hooks]);
+  const isKept = (object: KubeObject): boolean => kept.has(object) && !excluded.includes(object);
   const leftOut = [...own, ...mayRun].filter((object) => !isKept(object));
+  const split = { objects: own.filter(isKept), leftOut };
+  for (const object of excluded) refuseExclusion(plan, object, split, selection.servers);
   const inherited = inheritedObjects(own, selection.kept, previous?.leftOut ?? [], chart);
   const others = new Set(own.filter((object) => !isKept(object)).map(objectName));
   const beside = checkedObjects([...inherited, ...manifests.filter(isKept)]);
@@ -88,7 +103,9 @@ export function selectForPlan(
     .filter((hook) => !isKept(hook))
     .map(skippedHookRemark);
   const label = previous === undefined ? '' : ', of the set-up to upgrade to,';
-  const isSame = leftOutText(previous?.leftOut ?? []) === leftOutText(leftOut);
+  const spareText = (some: readonly KubeObject[]): string =>
+    leftOutText(some.filter((one) => !exclude.some((name) => isCalled(one, name))));
+  const isSame = previous && spareText(previous.leftOut ?? []) === spareText(leftOut);
   return {
     beside: needsNamespace ? inAddressedNamespace(beside, leftOut) : beside,
     chart: chart && {
@@ -101,12 +118,58 @@ export function selectForPlan(
     },
     leftOut,
     remarks: [
-      ...(isSame && previous
-        ? []
-        : [`a test of Redis alone leaves out${label} ${leftOutText(leftOut)}`]),
-      ...selection.remarks,
+      ...(onlyRedis && !isSame
+        ? [`a test of Redis alone leaves out${label} ${spareText(leftOut)}`]
+        : []),
+      ...(onlyRedis ? selection.remarks : []),
+      ...excluded.map((one) => notTestedPrefix + objectName(one) + excludedSuffix),
     ].map((text) => ({ kind: 'selection', text })),
   };
+}
+
+function refuseExclusion(
+  { load, probes }: Plan,
+  object: KubeObject,
+  { objects, leftOut }: SplitSource,
+  servers: readonly KubeObject[],
+): void {
+  const refusal = (why: string) => new UsageError(`exclude ${referenceOf(object)}: ${why}`);
+  if (servers.includes(object))
+    throw refusal(
+      'it runs the Redis servers or Sentinels under test; to test another Redis, choose that one with --selector',
+    );
+  if (!isWorkload(object))
+    throw refusal('only a workload, such as a Deployment or a Job, can be left out');
+  // Requests that no pod answers would count against the set-up.
+  const index = indexWhole({ objects, leftOut });
+  const services = [load.service ?? defaultAppService, load.through ?? []].flat();
+  for (const name of [...services.map((one) => `Service/${one}`), ...probedObjects(probes)]) {
+    const service = objects.find((one) => one.kind === 'Service' && isCalled(one, name));
+    const behind = service ? backendsOf(index, service) : [];
+    const isLast = behind.includes(object) && !behind.some((one) => objects.includes(one));
+    if (isLast || isCalled(object, name))
+      throw refusal(`the load or a probe goes to ${name}, which would have no pod`);
+  }
+}
+
+/** An excluded workload, and the objects that only it would bring back. Empty if there is none. */
+export function excludedParts(
+  { setup }: Plan,
+  { objects, leftOut = [] }: SplitSource,
+  name: string,
+): readonly KubeObject[] {
+  if (!leftOut.some((one) => isCalled(one, name))) return [];
+  const exclude = setup.exclude?.filter((one) => one.toLowerCase() !== name.toLowerCase());
+  const choice = { selector: setup.selector, include: [name], exclude };
+  return selectRedis([...objects, ...leftOut], choice).kept.filter((one) => leftOut.includes(one));
+}
+
+/** Ends a message about the images of these workloads; empty unless a plan can leave them out. */
+export function excludeHint({ setup }: Plan, workloads: readonly KubeObject[]): string {
+  if (isShipped(setup) || workloads.some((one) => (markedPart(one) ?? 'other') !== 'other'))
+    return '';
+  const flags = workloads.map((one) => `--exclude ${referenceOf(one)}`).join(' ');
+  return `; to test without ${workloads.length > 1 ? 'them' : 'it'}, add ${flags}`;
 }
 
 /** The manifests beside a chart that `--only-redis` keeps. Namespaces are ignored. */
@@ -152,6 +215,7 @@ function optionsOf(
       ...probedObjects(probes),
       ...(setup.drill?.held ?? []),
     ],
+    exclude: setup.exclude,
     keep: [
       ...secrets,
       ...(load.through === undefined ? [] : [`Service/${load.through}`]),
@@ -211,11 +275,17 @@ function inheritedObjects(
   );
 }
 
-function requireIncluded(include: readonly string[], objects: readonly KubeObject[]): void {
-  const unknown = include.find((one) => !objects.some((object) => isCalled(object, one)));
+const referenceOf = (object: KubeObject): string => `${object.kind}/${object.metadata.name}`;
+
+/** @throws UsageError with a suggestion, for a `KIND/NAME` that means none of the objects */
+export function requireNamed(
+  field: 'include' | 'exclude',
+  references: readonly string[],
+  objects: readonly KubeObject[],
+): void {
+  const unknown = references.find((one) => !objects.some((object) => isCalled(object, one)));
   if (unknown === undefined) return;
   const [kind = '', name = ''] = unknown.split('/');
-  const referenceOf = (object: KubeObject): string => `${object.kind}/${object.metadata.name}`;
   const ofKind = objects.filter((object) => object.kind.toLowerCase() === kind.toLowerCase());
   const names = ofKind.map(({ metadata }) => metadata.name);
   // A chart puts the release's name in front.
@@ -232,7 +302,7 @@ function requireIncluded(include: readonly string[], objects: readonly KubeObjec
     : listed.length > 0
       ? `; it has ${[...new Set(listed)].join(', ')}`
       : '';
-  throw new UsageError(`include ${unknown}: the set-up has no such object${hint}`);
+  throw new UsageError(`${field} ${unknown}: the set-up has no such object${hint}`);
 }
 
 /** The objects by kind, workloads first. */

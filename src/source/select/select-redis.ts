@@ -26,6 +26,8 @@ export interface Selection {
   /** In the order of the source. Empty when it has no Redis. */
   readonly kept: readonly KubeObject[];
   readonly leftOut: readonly KubeObject[];
+  /** The servers and Sentinels under test, or an operator's resources for them. */
+  readonly servers: readonly KubeObject[];
   /** Why other workloads had to stay, and what applies to Redis but was left out; one line each. */
   readonly remarks: readonly string[];
 }
@@ -56,6 +58,7 @@ export function selectRedis(
   return {
     kept: objects.filter((object) => kept.has(object)),
     leftOut: objects.filter((object) => !kept.has(object)),
+    servers: core.servers,
     remarks: [...remarks, ...sidecarRemarks(index, core)],
   };
 }

@@ -35,7 +35,7 @@ import { knownUpTo, knows, optionTooNew } from '../../redis/versions.ts';
 import { operatorsIn } from '../parts/operators.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { awaitedKinds } from '../scheduling/planned-pods.ts';
-import { wouldLeaveOut } from '../select/plan-selection.ts';
+import { excludeHint, wouldLeaveOut } from '../select/plan-selection.ts';
 import { exposureTo } from '../server/changed-defaults.ts';
 import { type Server, serversOf } from '../server/server.ts';
 import type { Directive } from '../server/settings.ts';
@@ -72,7 +72,7 @@ export function embeddedObstacle(
     const users = objects.filter((one) => !/^(app|observer)$/.test(markedPart(one) ?? ''));
     const isSpare = !plan.setup.onlyRedis && wouldLeaveOut(plan, users).includes(workload);
     const hint = isSpare ? `; Redis does not need ${name}: --only-redis leaves it out` : '';
-    return `${name}: image ${container.spec.image} cannot be pulled: ${whyNot(container)}${hint}`;
+    return `${name}: image ${container.spec.image} cannot be pulled: ${whyNot(container)}${hint}${excludeHint(plan, [workload])}`;
   }
   return null;
 }
@@ -83,7 +83,8 @@ export function bitnamiObstacle(plan: Plan, objects: readonly KubeObject[]): str
     for (const container of containersIn(workload)) {
       const image = String(container.spec.image);
       const why = isBitnami(image) && whyNoStandIn(container, objects);
-      if (why) return `${objectName(workload)}: image ${image} cannot be pulled: ${why}`;
+      if (why)
+        return `${objectName(workload)}: image ${image} cannot be pulled: ${why}${excludeHint(plan, [workload])}`;
     }
   }
   return null;

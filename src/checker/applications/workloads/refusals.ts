@@ -7,8 +7,7 @@ import type { Outcome } from './outcome.ts';
 /** A client may work in spite of these: it follows, falls back, or can do without the command. */
 const survivable: readonly string[] = ['MOVED', 'NOSCRIPT', 'NOPERM', 'ERR AUTH'];
 
-export const howToLeaveOut =
-  'to test without it, leave it out of the manifests, or use --only-redis and do not --include it';
+export const howToLeaveOut = 'to test without it, leave it out with --exclude KIND/NAME';
 
 /** The result of a workload whose pod still logged refusals at a fault's deadline; null without any. */
 export function judgeRefusal(

@@ -1,9 +1,9 @@
 import { UsageError } from '../../../model/errors.ts';
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import type { Plan } from '../../../model/plan.ts';
+import { defaultAppService, type Plan } from '../../../model/plan.ts';
 import { hasClosedPage } from './access.ts';
-import { asInternal, defaultAppService, mayExpose } from './exposure.ts';
+import { asInternal, mayExpose } from './exposure.ts';
 import { loadEntry, userAppService } from './load-entry.ts';
 
 interface AppUnderLoad {

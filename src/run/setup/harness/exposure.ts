@@ -3,12 +3,14 @@ import { ownAddressesOf } from '../../../kube/own-addresses.ts';
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { asList, asMap, changeAt, type JsonMap, valueAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import type { Exposable, Plan, ProviderPlan } from '../../../model/plan.ts';
+import {
+  defaultAppService,
+  type Exposable,
+  type Plan,
+  type ProviderPlan,
+} from '../../../model/plan.ts';
 import { isUsersCluster } from '../../../model/provider-traits.ts';
 import type { Remark } from '../../../model/remark.ts';
-
-/** The app's Service when the plan names no other. */
-export const defaultAppService = 'hit-counter-lb';
 
 /**
  * Whether we may put a LoadBalancer in front of this. On the user's cluster it may be reachable from

@@ -5,7 +5,7 @@ import { podSpecOf, textsByKey } from '../../../kube/resolved/objects.ts';
 import { portsOf } from '../../../kube/service-ports.ts';
 import { asList, asMap, type JsonMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import type { Plan } from '../../../model/plan.ts';
+import { defaultAppService, type Plan } from '../../../model/plan.ts';
 import { isUsersCluster } from '../../../model/provider-traits.ts';
 import { exporterPorts } from '../../../source/parts/exporters.ts';
 import { selects } from '../../../source/parts/redis-service.ts';
@@ -15,7 +15,7 @@ import { probedObjects } from '../../../source/probe-targets.ts';
 import { routingAround } from '../../../source/routes/routing.ts';
 import { textsIn } from '../../../source/select/object-facts.ts';
 import { hasWord } from '../../../source/select/pod-texts.ts';
-import { defaultAppService, isExposed } from './exposure.ts';
+import { isExposed } from './exposure.ts';
 import type { Openings } from './network-policies.ts';
 import { podIdOf } from './probe-objects.ts';
 

@@ -2,12 +2,12 @@
 import { objectName } from '../../../kube/manifest-source.ts';
 import { placeOf } from '../../../kube/place.ts';
 import { isWorkload } from '../../../kube/resolved/objects.ts';
-import { type ErrorSubject, InfrastructureError } from '../../../model/errors.ts';
+import { type ErrorSubject, ImageGoneError, InfrastructureError } from '../../../model/errors.ts';
 import type { BlockingWorkload } from '../../../model/event/lifecycle.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { markedPart } from '../../../source/parts/redis-service.ts';
-import { wouldLeaveOut } from '../../../source/select/plan-selection.ts';
+import { excludeHint, wouldLeaveOut } from '../../../source/select/plan-selection.ts';
 import type { Setup } from '../../../source/setup.ts';
 import { SetupBroken } from '../../context.ts';
 
@@ -44,6 +44,8 @@ export function withBlockingWorkload(
     ? ''
     : `; Redis does not need ${names}: --only-redis leaves ${named.length > 1 ? 'them' : 'it'} out`;
   if (error instanceof InfrastructureError) {
+    // The error keeps its class, by which the required check knows a base's lost image.
+    if (error instanceof ImageGoneError) error.message += excludeHint(plan, named);
     return needed ? error : new InfrastructureError(error.message + hint, { cause: error });
   }
   const workload = needed ?? first;

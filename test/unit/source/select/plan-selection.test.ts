@@ -222,14 +222,22 @@ esac
 `;
 
   test.each([
-    ['accepts', ''],
+    ['accepts', '', {}, []],
     [
       'refuses',
       'Error: unable to build kubernetes objects from release manifest: no matches for kind "Cart"',
+      {},
+      [],
+    ],
+    [
+      'is spared, by exclude,',
+      '',
+      { onlyRedis: false, exclude: ['Deployment/shop', 'Job/migrate', 'Job/goodbye'] },
+      ['Service/shop'],
     ],
   ])(
     "installs only Redis and its hooks when the cluster %s the app's objects",
-    async (_, refusal) => {
+    async (_, refusal, setup, more) => {
       const dir = await folderOf({
         helm,
         refusal,
@@ -241,7 +249,7 @@ esac
       chmodSync(join(dir, 'helm'), 0o755);
       writeFileSync(join(dir, 'installed'), '');
       vi.stubEnv('PATH', `${dir}${delimiter}${process.env.PATH}`);
-      const plan = await planOf({ chart: join(dir, 'c') });
+      const plan = await planOf({ chart: join(dir, 'c'), ...setup });
       const apply = vi.fn(async () => {});
       const target = { kubeconfig: null, context: 'unused' };
       const given = {
@@ -264,7 +272,7 @@ esac
         objects: string[];
       };
       const installed = objects.map((text) => JSON.parse(text) as KubeObject);
-      expect(namesOf(installed)).toEqual(['StatefulSet/store', 'Service/store', 'Job/resize']);
+      expect(namesOf(installed)).toEqual(['StatefulSet/store', 'Service/store', ...more, 'Job/resize']);
       expect(installed[0]?.spec).toMatchObject({ replicas: 2 });
       expect(apply).not.toHaveBeenCalled();
     },

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { InfrastructureError } from '../../../../../src/model/errors.ts';
+import { ImageGoneError, InfrastructureError } from '../../../../../src/model/errors.ts';
 import type { PlanValues } from '../../../../../src/plan/plan-values.ts';
 import { SetupBroken } from '../../../../../src/run/context.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
@@ -51,6 +51,13 @@ test('an image that cannot be pulled stays an error of the infrastructure', asyn
   );
   expect(error).toBeInstanceOf(InfrastructureError);
   expect(String(error)).toContain('StatefulSet shop-db: --only-redis');
+});
+
+test('a workload whose image is gone can be excluded, and the error keeps its class', async () => {
+  const gone = new ImageGoneError('a', 'image a cannot be pulled', about('shop-db-0'));
+  const error = await explained(gone, { onlyRedis: true, include: ['StatefulSet/shop-db'] });
+  expect(error).toBeInstanceOf(ImageGoneError);
+  expect(String(error)).toContain('add --exclude StatefulSet/shop-db');
 });
 
 test('the app under load has the place, but cannot be left out', async () => {
