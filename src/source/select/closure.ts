@@ -22,7 +22,7 @@ import { type Core, isUnfilled, makersOf, supportingWorkloads } from './supporti
 export interface ClosureOptions {
   /** `KIND/NAME` of each object to keep with all that it needs, as an app is. */
   readonly include?: readonly string[] | undefined;
-  /** `KIND/NAME` of each workload to leave out, with what only it needs. */
+  /** `KIND/NAME` of each object to leave out, with what only it needs. */
   readonly exclude?: readonly string[] | undefined;
   /** `KIND/NAME` of further objects that belong to Redis. */
   readonly keep?: readonly string[];

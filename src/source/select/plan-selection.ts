@@ -27,7 +27,7 @@ import { isCalled } from './closure.ts';
 import { indexWhole, type SplitSource } from './left-out.ts';
 import { podReferences } from './named-objects.ts';
 import { groupOf, textsIn } from './object-facts.ts';
-import { type SelectOptions, selectRedis } from './select-redis.ts';
+import { type Selection, type SelectOptions, selectRedis } from './select-redis.ts';
 
 /** What exists before a set-up is applied. */
 export interface Surroundings {
@@ -90,11 +90,12 @@ export function selectForPlan(
       "only-redis: neither the steps nor the set-up have a Redis server or an operator's resource for one, so all would be left out; name the objects to deploy with --include KIND/NAME",
     );
   }
+  const unwanted = [...excluded, ...selection.steered.keys()];
   const kept = new Set(onlyRedis ? selection.kept : [...own, ...hooks]);
-  const isKept = (object: KubeObject): boolean => kept.has(object) && !excluded.includes(object);
+  const isKept = (object: KubeObject): boolean => kept.has(object) && !unwanted.includes(object);
   const leftOut = [...own, ...mayRun].filter((object) => !isKept(object));
   const split = { objects: own.filter(isKept), leftOut };
-  for (const object of excluded) refuseExclusion(plan, object, split, selection.servers);
+  for (const object of excluded) refuseExclusion(plan, object, split, selection);
   const inherited = inheritedObjects(own, selection.kept, previous?.leftOut ?? [], chart);
   const others = new Set(own.filter((object) => !isKept(object)).map(objectName));
   const beside = checkedObjects([...inherited, ...manifests.filter(isKept)]);
@@ -104,8 +105,9 @@ export function selectForPlan(
     .map(skippedHookRemark);
   const label = previous === undefined ? '' : ', of the set-up to upgrade to,';
   const spareText = (some: readonly KubeObject[]): string =>
-    leftOutText(some.filter((one) => !exclude.some((name) => isCalled(one, name))));
-  const isSame = previous && spareText(previous.leftOut ?? []) === spareText(leftOut);
+    leftOutText(some.filter((one) => !unwanted.map(objectName).includes(objectName(one))));
+  const isSame =
+    (previous || unwanted[0]) && spareText(previous?.leftOut ?? []) === spareText(leftOut);
   return {
     beside: needsNamespace ? inAddressedNamespace(beside, leftOut) : beside,
     chart: chart && {
@@ -123,6 +125,10 @@ export function selectForPlan(
         : []),
       ...(onlyRedis ? selection.remarks : []),
       ...excluded.map((one) => notTestedPrefix + objectName(one) + excludedSuffix),
+      ...[...selection.steered].map(
+        ([service, workload]) =>
+          `${notTestedPrefix}${objectName(service)}, because it may depend on ${objectName(workload)}${excludedSuffix}`,
+      ),
     ].map((text) => ({ kind: 'selection', text })),
   };
 }
@@ -131,7 +137,7 @@ function refuseExclusion(
   { load, probes }: Plan,
   object: KubeObject,
   { objects, leftOut }: SplitSource,
-  servers: readonly KubeObject[],
+  { servers, steered }: Selection,
 ): void {
   const refusal = (why: string) => new UsageError(`exclude ${referenceOf(object)}: ${why}`);
   if (servers.includes(object))
@@ -147,7 +153,8 @@ function refuseExclusion(
     const service = objects.find((one) => one.kind === 'Service' && isCalled(one, name));
     const behind = service ? backendsOf(index, service) : [];
     const isLast = behind.includes(object) && !behind.some((one) => objects.includes(one));
-    if (isLast || isCalled(object, name))
+    const isSteered = [...steered].some(([one, by]) => by === object && isCalled(one, name));
+    if (isLast || isSteered || isCalled(object, name))
       throw refusal(`the load or a probe goes to ${name}, which would have no pod`);
   }
 }

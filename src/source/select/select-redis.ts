@@ -8,9 +8,9 @@ import { operatorsIn } from '../parts/operators.ts';
 import { redisPort, sentinelPort } from '../parts/server-container.ts';
 import { sidecarOwners } from '../parts/sidecar.ts';
 import { serverWorkloads } from '../parts/workloads.ts';
-import { type ClosureOptions, closureOf } from './closure.ts';
+import { type ClosureOptions, closureOf, isCalled } from './closure.ts';
 import { groupOf, ownNameOf, redisWord } from './object-facts.ts';
-import type { Core } from './supporting-workloads.ts';
+import { type Core, steeredServices } from './supporting-workloads.ts';
 
 export interface SelectOptions extends ClosureOptions {
   /** The plan's selector for the servers' pods. */
@@ -28,6 +28,8 @@ export interface Selection {
   readonly leftOut: readonly KubeObject[];
   /** The servers and Sentinels under test, or an operator's resources for them. */
   readonly servers: readonly KubeObject[];
+  /** Each Service that would lead nowhere without an excluded workload, with that workload. */
+  readonly steered: ReadonlyMap<KubeObject, KubeObject>;
   /** Why other workloads had to stay, and what applies to Redis but was left out; one line each. */
   readonly remarks: readonly string[];
 }
@@ -54,11 +56,21 @@ export function selectRedis(
   const index = indexSource(plain, (object) =>
     options.ignoresNamespaces ? null : (given(object) ?? home),
   );
-  const { kept, remarks } = closureOf(index, objects, core, options);
+  const { exclude = [] } = options;
+  const steered = new Map(
+    index.workloads
+      .filter((workload) => exclude.some((name) => isCalled(workload, name)))
+      .flatMap((workload) => steeredServices(index, core, workload).map((one) => [one, workload])),
+  );
+  const { kept, remarks } = closureOf(index, objects, core, {
+    ...options,
+    exclude: [...exclude, ...steered.keys().map(({ metadata }) => `Service/${metadata.name}`)],
+  });
   return {
     kept: objects.filter((object) => kept.has(object)),
     leftOut: objects.filter((object) => !kept.has(object)),
     servers: core.servers,
+    steered,
     remarks: [...remarks, ...sidecarRemarks(index, core)],
   };
 }

@@ -7,6 +7,8 @@ import { resolvePod } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { roleServices } from '../parts/services/role-services.ts';
+import { serverWorkloads } from '../parts/workloads.ts';
 import { isForWrites, listenerOf, runsOnlyProxy } from '../routes/proxy-program.ts';
 import { mayWrite, rulesOf, writingVerbs } from './accounts.ts';
 import { backendsOf } from './attached-objects.ts';
@@ -105,6 +107,25 @@ export function maySteerTraffic(
       ['update', 'patch', '*'].some((one) => asList(verbs).includes(one)),
   );
   return isGiven && !mayWrite(index, workload, ['pods'], '', ['create']);
+}
+
+/** The Services that follow the servers' roles, if it may be this workload that moves them. */
+export function steeredServices(
+  index: SourceIndex,
+  core: Core,
+  workload: KubeObject,
+): readonly KubeObject[] {
+  const steers =
+    maySteerTraffic(index, workload) ||
+    (mayWrite(index, workload, routingResources) &&
+      supportingWorkloads(index, core).includes(workload));
+  if (!steers) return [];
+  const near = index.around(workload);
+  const byRole = roleServices(near, serverWorkloads(near, null).selector);
+  return near.filter(
+    (one) =>
+      one.kind === 'Service' && (byRole.has(one.metadata.name) || followsRole(index, one, core)),
+  );
 }
 
 /** The names under which these servers are reached. */

@@ -13,16 +13,18 @@ import { folderOf } from '../../kube/manifest-files.ts';
 import { account, namesOf, object, service, store, textOf, workload } from './objects.ts';
 
 const where = { namespace: 'default', clusterScoped: 'allow' } as const;
-const redis = [store(), service('store'), service('master', 6379, { app: 'store', role: 'm' })];
+const redis = [store(), service('store')];
+const master = service('master', 6379, { app: 'store', role: 'm' });
 const labeller = workload('Deployment', 'labeller', {
   pod: { serviceAccountName: 'labeller' },
   container: { env: [{ name: 'REDIS_HOST', value: 'store' }] },
 });
 const rights = account('labeller', { resources: ['pods'], verbs: ['patch'] });
 const shop = [workload('Deployment', 'shop'), service('shop', 80)];
-const all = [...redis, labeller, ...rights, ...shop];
+const all = [...redis, master, labeller, ...rights, ...shop];
 const exclude = ['Deployment/labeller'];
 const notTested = 'not tested: Deployment labeller, which setup.exclude or --exclude leaves out';
+const ofMaster = notTested.replace('Deployment', 'Service master, because it may depend on $&');
 
 async function fileOf(objects: readonly unknown[]): Promise<string> {
   return join(await folderOf({ 'all.yaml': textOf(objects) }), 'all.yaml');
@@ -37,21 +39,33 @@ async function sourceOf(objects: readonly KubeObject[], setup: object, rest: obj
   return objectsOf(await planOf(objects, setup, rest), where, {});
 }
 
-test('without only-redis, only the workload is left out', async () => {
+test('without only-redis, only the workload and the Service that it steers are left out', async () => {
   const source = await sourceOf(all, { exclude: ['deployment/labeller'] });
   expect(namesOf(source.objects)).toEqual(namesOf([...redis, ...rights, ...shop]));
-  expect(remarksOfKind(source.remarks, 'selection')).toEqual([notTested]);
+  expect(remarksOfKind(source.remarks, 'selection')).toEqual([notTested, ofMaster]);
+});
+
+test('a workload without rights takes no Service with it', async () => {
+  const source = await sourceOf(all, { exclude: ['Deployment/shop'] });
+  expect(namesOf(source.leftOut)).toEqual(['Deployment/shop']);
+});
+
+test('a labeller is refused if the load goes through its Service', async () => {
+  await expect(sourceOf(all, { exclude }, { workload: { through: 'master' } })).rejects.toThrow(
+    'the load or a probe goes to Service/master',
+  );
 });
 
 test('with only-redis, what only the workload needs is left out too', async () => {
   expect(namesOf((await sourceOf(all, { onlyRedis: true })).objects)).toEqual(
-    namesOf([...redis, labeller, ...rights]),
+    namesOf([...redis, master, labeller, ...rights]),
   );
   const source = await sourceOf(all, { onlyRedis: true, exclude });
   expect(namesOf(source.objects)).toEqual(namesOf(redis));
   expect(remarksOfKind(source.remarks, 'selection')).toEqual([
     expect.stringContaining('leaves out Deployment shop; ServiceAccount labeller'),
     notTested,
+    ofMaster,
   ]);
 });
 
@@ -123,7 +137,9 @@ test('the refusal of an image offers the flag that ends it, unless a server has 
     const prepared = await prepareSetup(plan, 'r0', where);
     return embeddedObstacle(plan, prepared.objects, prepared.redisPorts);
   };
-  expect(await obstacle(all, {})).toMatch(/to test without it, add --exclude Deployment\/labeller$/);
+  expect(await obstacle(all, {})).toMatch(
+    /to test without it, add --exclude Deployment\/labeller$/,
+  );
   expect(await obstacle(all, { exclude })).toBeNull();
   const own = store({ container: { image: 'example/store:1', command: ['redis-server'] } });
   expect(await obstacle([own, service('store')], {})).toMatch(/^StatefulSet store(?!.*--exclude)/);

@@ -241,7 +241,8 @@ esac
       const dir = await folderOf({
         helm,
         refusal,
-        offline: `${rendering(1)}\n---\n${definition}`,
+        // Without only-redis, the run would wait for the definition.
+        offline: 'exclude' in setup ? rendering(1) : `${rendering(1)}\n---\n${definition}`,
         live: rendering(2),
         release: JSON.stringify({ manifest: rendering(2) }),
         'c/Chart.yaml': '',
@@ -272,7 +273,12 @@ esac
         objects: string[];
       };
       const installed = objects.map((text) => JSON.parse(text) as KubeObject);
-      expect(namesOf(installed)).toEqual(['StatefulSet/store', 'Service/store', ...more, 'Job/resize']);
+      expect(namesOf(installed)).toEqual([
+        'StatefulSet/store',
+        'Service/store',
+        ...more,
+        'Job/resize',
+      ]);
       expect(installed[0]?.spec).toMatchObject({ replicas: 2 });
       expect(apply).not.toHaveBeenCalled();
     },
