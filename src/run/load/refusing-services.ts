@@ -9,7 +9,7 @@ import { DeadlineError } from '../../model/errors.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { exporterPorts } from '../../source/parts/exporters.ts';
-import { dataPort, selects, serversIn } from '../../source/parts/redis-service.ts';
+import { dataPort, maySelect, selects, serversIn } from '../../source/parts/redis-service.ts';
 import { servicesOfClients } from '../../source/parts/services/service-clients.ts';
 import type { Client } from '../../source/routes/route.ts';
 import { hasPods, routingOfSetup } from '../../source/routes/routing.ts';
@@ -115,6 +115,8 @@ export async function recordDeadServices(context: TopologyContext): Promise<void
   const expected = services.filter(
     (service) =>
       portsOf(service).some(({ port }) => isOnPort(port, ['data', 'sentinel'])) &&
+      // A Service of the servers is left out with the labeller that moves it.
+      (objects.includes(service) || !workloads.some((one) => maySelect(objects, service, one))) &&
       // Its pods may be scaled to none, or left out of the run.
       index.workloads.every(
         (one) => !selects(service, one) || (hasPods(one) && objects.includes(one)),

@@ -173,3 +173,19 @@ test.each([
   const found = warningsOf(run, []).map(({ id }) => id);
   expect(found.filter((id) => id.includes('service'))).toEqual(ids);
 });
+
+test.each([
+  ['follows a role', { app: 'kv', role: 'master' }, []],
+  ['fits no pod', { app: 'typo' }, ['redis-services']],
+])(
+  'a left-out Service that %s is recorded only if that is a defect',
+  async (_, selector, kinds) => {
+    const { context, events } = asked({}, 'elsewhere', []);
+    const leftOut = [{ ...front, spec: { selector, ports: [{ port: 6379 }] } }];
+    await recordDeadServices({
+      ...context,
+      setup: { ...context.setup, objects: [server], leftOut },
+    });
+    expect(events.map(({ kind }) => kind)).toEqual(kinds);
+  },
+);
