@@ -4,7 +4,9 @@ import { freshInstall, operatorGaps, warningsBeforeRollout } from '../../checker
 import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { defaultFault, upgradeFault } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
-import { notTestedPrefix, type Report } from '../../model/report.ts';
+import { notTestedPrefix } from '../../model/report.ts';
+import { type Report } from '../../model/report.ts';
+import { excludedSuffix } from '../../model/report.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import { isFailure } from '../../model/verdict/finding.ts';
 import { type PlannedUpgrade, upgradeFromBase } from '../../run/upgrade-from-base.ts';
@@ -215,10 +217,10 @@ function gapsOfOperator({ report, reportDir }: Pick<Trial, 'report' | 'reportDir
   return report.plan.setup.steps ? operatorGaps(readEvents(reportDir)) : [];
 }
 
-/** What the provider could not do as production would. */
+/** What the provider could not do as production would. An exclusion is the user's choice. */
 function gapsOfRun({ needsHelm }: BaseSetup, { environment }: Report): readonly string[] {
   const gaps = environment.fidelity
-    .filter((line) => line.startsWith(notTestedPrefix))
+    .filter((line) => line.startsWith(notTestedPrefix) && !line.endsWith(excludedSuffix))
     .map((line) => line.slice(notTestedPrefix.length));
   const ofChart =
     'the change reaches a template with lookup or IsUpgrade, for which the embedded provider has only the chart’s own Secrets and ConfigMaps; the provider kind tests it';
