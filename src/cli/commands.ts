@@ -142,13 +142,13 @@ const snapshot: FlagSpec = {
   ),
   placeholder: 'PATH',
 };
-/** `--set` is left out, because its value may be a password, and the plan is committed. */
 const initSourceNames = [
   'manifests',
   'chart',
   'repo',
   'chart-version',
   'values',
+  'set',
   'release-name',
   'run-helmfile',
   'run-render',
@@ -164,7 +164,9 @@ const initSources = planFlags
           description: 'a file, a folder, a glob or a kustomization (repeatable)',
           defaultText: 'the set-up that init finds',
         }
-      : flag,
+      : flag.plan === 'set'
+        ? { ...flag, description: 'switch Redis on, with a value that init prints (repeatable)' }
+        : flag,
   );
 const jobs: FlagSpec = {
   ...own('jobs', 'run this many rows side by side'),

@@ -1,6 +1,7 @@
 /** Which of the search's candidates get a plan. */
 
 import { objectName } from '../kube/manifest-source.ts';
+import { UsageError } from '../model/errors.ts';
 import { usesDefaults } from '../model/release-file.ts';
 import { shellWord } from '../model/text/shell-word.ts';
 import type { PlanValues } from '../plan/plan-values.ts';
@@ -29,6 +30,8 @@ export interface Choice
   readonly isArchived: boolean;
   /** Whether its values come from a chart's `ci/` folder. */
   readonly isCi: boolean;
+  /** Whether its `set` switches on a Redis that the repository leaves off, and no flag asked for that. */
+  readonly isOff: boolean;
   /** What this choice's plan gets besides the source, unless the flags name manifests. */
   readonly beside: Pick<PlanValues, 'manifests'>;
 }
@@ -36,6 +39,7 @@ export interface Choice
 /**
  * The set-ups that the flags leave, production first.
  * @param all whether a chart without `--values` stands for all of its sites, not for its defaults
+ * @throws UsageError for a `--set` that switches no Redis on
  */
 export function choicesOf(
   root: string,
@@ -43,10 +47,18 @@ export function choicesOf(
   search: SearchResult,
   all: boolean,
 ): Choice[] {
+  const hasSwitches = ({ source }: Candidate) =>
+    (given.set ?? []).every((one) => source.set?.includes(one));
+  if (given.set && ![...search.candidates, ...search.others].some(hasSwitches)) {
+    throw new UsageError(
+      '--set: init takes only the values that it prints to switch a Redis on, because another may be a password, and the plan is committed; use --values FILE',
+    );
+  }
   if ((given.manifests ?? given.chart) === undefined) {
     return search.candidates
+      .filter(hasSwitches)
       .filter(({ source, isCi }) => agrees(source, given) && !(isCi && given.values))
-      .map((one) => choiceOf([one], { ...one.source, ...given }));
+      .map((one) => choiceOf([one], one.source, given));
   }
   const { values, paths } = withCheckedPaths(root, given);
   const related = [...search.candidates, ...search.others].filter(
@@ -55,7 +67,7 @@ export function choicesOf(
   const same = related.filter(({ source }) => pathsOf(source) === pathsOf(values));
   const sites = same.filter((one) => search.candidates.includes(one));
   if (all && values.values === undefined && sites.some(({ source }) => source.values)) {
-    return sites.map((one) => choiceOf([one], { ...one.source, ...values }));
+    return sites.map((one) => choiceOf([one], one.source, values));
   }
   const exact = same.filter(({ source }) => `${source.values}` === `${values.values}`);
   const fitting = exact.length > 0 ? exact : same.filter(({ source }) => !source.values);
@@ -63,9 +75,9 @@ export function choicesOf(
   const distinct = Map.groupBy(fitting, ({ source }) =>
     choosingFields.map((id) => source[id]).join(' '),
   );
-  if (distinct.size === 0) return [choiceOf(related, values)];
+  if (distinct.size === 0) return [choiceOf(related, {}, values)];
   return [...distinct.values()].map((group) =>
-    choiceOf(group.slice(0, 1), { ...group[0]?.source, ...values }),
+    choiceOf(group.slice(0, 1), group[0]?.source ?? {}, values),
   );
 }
 
@@ -83,7 +95,14 @@ function pathsOf({ manifests, chart }: PlanValues): string {
   ]);
 }
 
-function choiceOf(candidates: readonly Candidate[], source: PlanValues): Choice {
+function choiceOf(
+  candidates: readonly Candidate[],
+  { set, ...searched }: PlanValues,
+  given: PlanValues,
+): Choice {
+  // Values that the user gives decide themselves whether Redis is on.
+  const isOff = set !== undefined && (given.set ?? given.values) === undefined;
+  const source = { ...searched, ...(isOff && { set }), ...given };
   const named = source.chart ?? source.manifests?.replaceAll('\n', ', ') ?? '';
   const site = source.helmfileEnvironment
     ? `the environment ${source.helmfileEnvironment}`
@@ -113,6 +132,7 @@ function choiceOf(candidates: readonly Candidate[], source: PlanValues): Choice 
     ),
     isArchived: candidates[0]?.stage === 'archive',
     isCi: candidates[0]?.isCi ?? false,
+    isOff,
     beside: manifests ? { manifests } : {},
   };
 }
@@ -196,7 +216,7 @@ export function copyLines({ copies, source, paths }: Choice): string[] {
   return copies.map((copy) => `${flagsOf(copy)}  # today the same Redis as ${original}`);
 }
 
-/** The flags of `init`, which adds `set` itself. */
+/** The flags with which `init` takes this source. */
 export function flagsOf(source: PlanValues): string {
   const flags = (name: string, values: readonly (string | undefined)[] = []) =>
     values.flatMap((value) => (value ? `--${name} ${shellWord(asArgument(value))}` : []));
@@ -206,6 +226,7 @@ export function flagsOf(source: PlanValues): string {
     ...flags('repo', [source.repo]),
     ...flags('chart-version', [source.chartVersion]),
     ...flags('values', source.values),
+    ...(source.set ?? []).map((one) => `--set ${shellWord(one)}`),
     ...flags('release-name', [source.releaseName]),
     ...flags('helmfile-environment', [source.helmfileEnvironment]),
     ...flags('selector', [source.selector]),

@@ -231,6 +231,13 @@ async function planRepository(
         skipped.push(obstacle);
         continue;
       }
+      const question = `Redis is switched off in ${choice.paths.join(', ')}. Does production switch it on, with ${choice.source.set?.join(' and ')}?`;
+      if (choice.isOff && !(await advisers.ask?.(question))) {
+        unplanned.push(
+          `${flagsOf(choice.source)}  # its Redis is switched off; run init with these flags only if production switches it on`,
+        );
+        continue;
+      }
       const { values } = withCheckedPaths(root, { ...choice.beside, ...choice.source });
       checkConsistency({ ...values, onlyRedis: true }, flags.origins);
       const around = { operators: search.operators, commonValues: choice.commonValues };
@@ -241,11 +248,13 @@ async function planRepository(
       if (unreplicated !== null) unplanned.push(unreplicated);
       else if (plan.needsOtherSource) skipped.push(`${flagsOf(choice.source)}: ${plan.problem}`);
       else if (parts === null) planned.push({ choice: withInstallers(choice, search), plan });
-      else await planEach(parts);
+      else await planEach(parts.map((one) => ({ ...one, isOff: false })));
     }
   };
   await planEach(found.filter((one) => !isSkipped(one)));
   if (planned.length > 0) return { planned, ...leftOut() };
+  if (found.length > 0 && found.every(({ isOff }) => isOff) && skipped.length === 0)
+    throw refusal(['init: found no Redis that is switched on, and wrote nothing'], true);
   const hasSkipped = leftOut().skipped.length > 0;
   throw refusal(
     [

@@ -114,9 +114,8 @@ export async function completePlan(
     values: { ...source, onlyRedis: true },
     comments: {
       onlyRedis: 'Deploys Redis and what it depends on; setup.include brings other objects back.',
-      ...(source.set && { set: 'Switches on Redis, which the chart leaves off by default.' }),
     },
-    notes: (source.set ?? []).map((one) => `Redis is off by default, so the plan sets ${one}`),
+    notes: [],
   };
   // The workflow runs the plan on kind.
   const planOf = (values: PlanValues) =>

@@ -19,7 +19,7 @@ import { Repository } from './repository.ts';
 import { isServerImage, redisIn, redisWord } from './signs.ts';
 import { splitSetups } from './split-setups.ts';
 import { type Stage, stageOf } from './stage.ts';
-import { findOtherServers, findTraces, findUnread } from './unread.ts';
+import { findLoneValues, findOtherServers, findTraces, findUnread } from './unread.ts';
 import { findUnsupported } from './unsupported.ts';
 
 /** Something in a repository that deploys Redis. Paths start at the repository's root. */
@@ -129,11 +129,16 @@ export async function findCandidates(
     seen.has(file) ||
     charts.owns(file) ||
     (kustomizations.owns(file) && !kustomizations.isResource(file));
-  const rest = findOtherServers(
-    repository,
-    files.filter((file) => !isRead(file)),
-    !isEmpty,
+  const unseen = files.filter((file) => !isRead(file));
+  const ofCharts = new Set(
+    all.flatMap(({ settings, unusedValues = [] }) => [
+      ...(settings?.values ?? []),
+      ...unusedValues,
+    ]),
   );
+  const values = findLoneValues(repository, unseen).filter(({ file }) => !ofCharts.has(file));
+  const remaining = unseen.filter((file) => !values.some((one) => one.file === file));
+  const rest = [...values, ...findOtherServers(repository, remaining, !isEmpty)];
   return {
     candidates,
     others: named(repository, others),

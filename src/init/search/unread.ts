@@ -83,6 +83,19 @@ function isUnreadTemplate(repository: Repository, charts: Charts, file: string):
   return /^kind:/m.test(text) && namesServer(text) && !isPlainTemplate(repository, file);
 }
 
+/** The values of a Redis chart, in files that no reader has used. They may be production's Redis. */
+export function findLoneValues(repository: Repository, files: readonly string[]): Refused[] {
+  return files.flatMap((file) => {
+    if (!valuesFile.test(file) || file.startsWith('.')) return [];
+    const names = file.split(/\/|[._-]?values[._-]?|\./);
+    const isOfRedis =
+      names.some((name) => redisChart.test(name)) ||
+      (redisWord.test(repository.text(file)) && redisInValues(repository.map(file)));
+    const description = `these values name no chart; run: redis-k8s-chaos init ${chartFlags} ${shellWord(asArgument(file))}`;
+    return isOfRedis ? { file, description } : [];
+  });
+}
+
 /** Weaker signs, which are common beside a set-up and so matter only where none was found. */
 export function findTraces(repository: Repository, charts: Charts): Refused[] {
   return repository.files.flatMap((file) => {
@@ -134,13 +147,7 @@ function traceIn(repository: Repository, file: string): string | null {
       ? `Compose is not read, because only Kubernetes set-ups are tested; write manifests, as with kompose convert, ${renderedFlags}`
       : null;
   }
-  if (valuesFile.test(file)) {
-    const names = file.split(/\/|[._-]?values[._-]?|\./);
-    return names.some((name) => redisChart.test(name)) || redisInValues(repository.map(file))
-      ? `these values name no chart; run: redis-k8s-chaos init ${chartFlags} ${shellWord(asArgument(file))}`
-      : null;
-  }
-  if (!namesServer(text)) return null;
+  if (valuesFile.test(file) || !namesServer(text)) return null;
   if (/\b(chart_ref|remoteChart):/.test(text)) {
     return `Ansible and Skaffold are not read; run: redis-k8s-chaos init ${chartFlags} FILE`;
   }

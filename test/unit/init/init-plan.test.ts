@@ -121,6 +121,7 @@ describe('a chart', () => {
     'shop/values.yaml': 'cache: {enabled: false}\ndatabase: {url: ""}',
   };
   const best = { chart: 'shop', set: ['cache.enabled=true'], onlyRedis: true };
+  const switchOn = ['--set', 'cache.enabled=true'];
   const failing = (message: string) => `echo "Error: ${message}" >&2; exit 1`;
 
   test.each([
@@ -139,7 +140,7 @@ esac`,
   ])(
     'gets its best plan without %s, and the output says what is not checked',
     async (_, programs, reason) => {
-      const { setup, status, output } = await repository(files, programs).written();
+      const { setup, status, output } = await repository(files, programs).written(...switchOn);
       expect([setup, status]).toEqual([best, 'unchecked']);
       expect(output).toMatch(new RegExp(`Not checked: .*\\n.*${reason}`));
     },
@@ -154,7 +155,7 @@ esac`;
     const { status, planText } = await repository(
       { ...files, 'shop/charts/redis/Chart.yaml': chart('redis') },
       { helm },
-    ).written();
+    ).written(...switchOn);
     expect(status).toBe('accepted');
     expect(planText).toMatch(/# Placeholders.*\n *setString:\n *- database\.url=placeholder/);
   });

@@ -6,6 +6,7 @@ import { parse } from 'yaml';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { init } from '../../../src/init/init.ts';
 import { initText } from '../../../src/init/init-text.ts';
+import type { Advisers } from '../../../src/init/plan/complete-plan.ts';
 import { nightlyPath, workflowPath } from '../../../src/init/workflow-file.ts';
 import { UsageError } from '../../../src/model/errors.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
@@ -19,7 +20,7 @@ const git = (process.env.PATH ?? '')
   .find((path) => existsSync(path));
 
 /** A repository for one test of `init`. PATH has only git and these `programs`. */
-export function repository(files: Files, programs: Files = {}) {
+export function repository(files: Files, programs: Files = {}, ask?: Advisers['ask']) {
   const root = folderWith(files);
   const bin = folderWith(programs);
   if (git !== undefined) symlinkSync(git, join(bin, 'git'));
@@ -30,7 +31,11 @@ export function repository(files: Files, programs: Files = {}) {
   const run = (args: readonly string[] = [], folder = '.') => {
     const invocation = parseArguments(['init', ...args]);
     if (invocation.command !== 'init') throw new Error('not init');
-    return init(join(root, folder), { ...invocation, checkPlan }, new AbortController().signal);
+    return init(
+      join(root, folder),
+      { ...invocation, checkPlan, ask },
+      new AbortController().signal,
+    );
   };
   /** What it wrote, with its first plan, once the plans have been parsed and the workflows linted. */
   const written = async (...args: string[]) => {

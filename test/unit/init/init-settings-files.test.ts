@@ -37,10 +37,10 @@ test.each(['redis: {enabled: true}\n---\n', 'redis: {enabled: yes}'])(
 );
 
 test.each([
-  ['prod/kustomization.yaml', sites('resources:\n\t- ../base\n')],
-  ['shop/values-prod.yaml', umbrella('a:\n\t- b\n')],
-])('lists %s if it cannot be parsed', async (file, files) => {
-  const { output } = await repository(files).written();
+  ['prod/kustomization.yaml', sites('resources:\n\t- ../base\n'), []],
+  ['shop/values-prod.yaml', umbrella('a:\n\t- b\n'), ['--set', 'redis.enabled=true']],
+])('lists %s if it cannot be parsed', async (file, files, flags) => {
+  const { output } = await repository(files).written(...flags);
   expect(output).toMatch(new RegExp(`cannot be parsed.*\n {2}${file}:2:`));
 });
 

@@ -48,7 +48,7 @@ test.each([
   expect(await refusal()).toMatch(/cannot be parsed.*\n {2}k8s\/store\.yaml:5:/);
 });
 
-test('names an invalid manifest that it leaves out, but no template and no other YAML', async () => {
+test('names an invalid manifest or values file of Redis, but no template and no other YAML', async () => {
   const { written } = repository({
     'k8s/redis.yaml': redis,
     'k8s/beside.yaml': misindented(workload('beside', 'shop/web:1')),
@@ -62,7 +62,11 @@ test('names an invalid manifest that it leaves out, but no template and no other
     manifests: ['k8s/!(beside.yaml|template.yaml|values.yaml)'],
     onlyRedis: true,
   });
-  expect(result.output.match(/\S+\.yaml:\d+/g)).toEqual(['k8s/beside.yaml:5', 'old/redis.yaml:5']);
+  expect(result.output.match(/\S+\.yaml:\d+/g)).toEqual([
+    'k8s/beside.yaml:5',
+    'k8s/values.yaml:1',
+    'old/redis.yaml:5',
+  ]);
 });
 
 test('excludes only the YAML of a folder that a run cannot leave out', async () => {
@@ -97,14 +101,15 @@ test('finds a chart by its templates, and not one that only connects to Redis', 
   expect((await written()).setup).toEqual({ chart: 'charts/cache', onlyRedis: true });
 });
 
-test('finds Redis as a dependency, and switches it on', async () => {
-  const { written } = repository({
+test('finds Redis as a dependency, and switches it on with the flag that it prints', async () => {
+  const { written, refusal } = repository({
     'shop/Chart.yaml': chart('shop', 'dependencies: [{name: redis, condition: cache.enabled}]'),
     'shop/values.yaml': 'cache: {enabled: false}',
     'shop/charts/redis/Chart.yaml': chart('redis'),
   });
-  expect(await written()).toMatchObject({
-    output: expect.stringContaining('Redis is off by default, so the plan sets cache.enabled=true'),
+  expect(await refusal()).toContain('  --chart shop --set cache.enabled=true  #');
+  expect(await written('--chart', 'shop', '--set', 'cache.enabled=true')).toMatchObject({
+    output: expect.stringContaining('off by default, on with cache.enabled=true'),
     setup: { chart: 'shop', set: ['cache.enabled=true'] },
   });
 });
