@@ -13,11 +13,11 @@ import { checkPlan } from '../run/check-plan.ts';
 import { hidingSecretsOf } from '../run/evidence/records.ts';
 import { expectedServerLines } from '../run/find/found-text.ts';
 import { livePlan } from '../run/find/live-plan.ts';
+import { plannedFaultLines } from '../run/planned-faults.ts';
 import { releaseRemarks } from '../source/helm/render-plan-chart.ts';
 import { planFrom } from '../source/plan-from.ts';
 import { selectionRemarks } from '../source/select/plan-selection.ts';
 import type { PreparedStep } from '../source/step.ts';
-import { refuseObstacle } from '../source/target/choose-provider.ts';
 import { printResult } from './print-summary.ts';
 
 export interface PlanInvocation {
@@ -49,10 +49,10 @@ export function planCommand(invocation: PlanInvocation, signal: AbortSignal): Pr
 
 async function printPlan(invocation: PlanInvocation, signal: AbortSignal): Promise<number> {
   const plan: Plan = await planFrom(invocation.planPath, invocation.flags, 'auto', signal);
-  const checked = await checkPlan(plan, signal);
+  const checked = await checkPlan(plan, signal, {}, true);
   const { setup, steps } = checked;
   const needsKind = plan.provider.name === 'kind' ? null : checked.needsKind;
-  await refuseObstacle(plan, needsKind, signal);
+  const faults = plannedFaultLines(checked);
   const warnings = [...checked.warnings, ...upgradeWarnings(plan, setup)];
   const objects = setup.applied.map(nameOf);
   const now = setup.existing === null || steps ? [] : await livePlan(plan, setup, signal);
@@ -62,7 +62,7 @@ async function printPlan(invocation: PlanInvocation, signal: AbortSignal): Promi
   if (invocation.json) {
     const leftOut = (setup.leftOut ?? []).map(nameOf);
     printResult(
-      { plan: shown, objects, now, warnings, leftOut, standIns, redisService },
+      { plan: shown, objects, faults, now, warnings, leftOut, standIns, redisService },
       true,
       () => '',
     );
@@ -82,6 +82,8 @@ async function printPlan(invocation: PlanInvocation, signal: AbortSignal): Promi
           ...steps.flatMap(stepLines),
           '# would then find the resulting Redis pods, and apply its own app and observer',
         ]),
+    '# would inject:',
+    ...faults.map((line) => `#   ${line}`),
     ...(redisService
       ? [`# would reach Redis through Service ${redisService.name}, because ${redisService.reason}`]
       : []),

@@ -1,5 +1,6 @@
 import { assignments } from '../kube/helm/chart-values.ts';
 import { undefinedFieldWarnings } from '../kube/undefined-fields.ts';
+import { type Attempt, stopAtFirst, withAllObstacles } from '../model/obstacles.ts';
 import type { Plan, ProviderName } from '../model/plan.ts';
 import { redactionMark } from '../model/text/hidden-values.ts';
 import { singleValues } from '../redact/chart-secrets.ts';
@@ -11,7 +12,7 @@ import { unsupportedRemarks } from '../source/server/unsupported.ts';
 import type { Setup } from '../source/setup.ts';
 import type { Where } from '../source/source.ts';
 import type { PreparedStep } from '../source/step.ts';
-import { chooseProvider, obstacleOf } from '../source/target/choose-provider.ts';
+import { chooseProvider, obstacleOf, refuseObstacle } from '../source/target/choose-provider.ts';
 import { refuseUnfitFaults } from '../source/target/fault-fit.ts';
 import { imageWarnings } from '../source/target/image-warnings.ts';
 import { untestedFamilies } from '../source/target/ip-family.ts';
@@ -21,7 +22,9 @@ import {
 } from '../source/target/operator-warnings.ts';
 import { whereOf } from '../source/target/where.ts';
 import { confinementGaps, gapWarnings } from './setup/confinement.ts';
+import { refuseOtherTopology, refuseUnfitReplicas } from './setup/declared-topology.ts';
 import { disksOf, refuseMissingDisks } from './setup/disks.ts';
+import { refuseSeveralUsers } from './setup/login/declared-logins.ts';
 import { readSetup } from './setup/read-setup.ts';
 import { bothSides } from './setup/replace-images.ts';
 
@@ -41,41 +44,50 @@ export interface CheckedPlan {
  * Reads a plan's set-up as a run would, and checks all that can be checked before one. Touches
  * nothing.
  * @param rendered what the caller has rendered of the plan's source already
- * @throws UsageError for what a run would refuse
+ * @param isToRunHere whether this machine must also have a provider for the set-up
+ * @throws UsageError with all that a run would refuse
  */
-export async function checkPlan(
+export function checkPlan(
   given: Plan,
   signal: AbortSignal,
   rendered: Pick<Where, 'read' | 'chart'> = {},
+  isToRunHere = false,
 ): Promise<CheckedPlan> {
-  const where = { ...(await whereOf(given, 'r0', signal)), ...rendered };
-  const { plan, setup, steps } = await readSetup(given, 'r0', where, signal);
-  const warnings = [
-    ...gapWarnings(plan, confinementGaps({ plan, setup, steps }, plan.provider.name)),
-    ...crlfWarnings(setup.objects),
-    ...imageWarnings(plan, bothSides(plan, setup).flat()),
-    ...(await checkStart(plan, setup, signal)),
-  ];
-  await refuseMissingDisks(plan, await providerOfFaults(plan, setup, signal), signal);
-  return { plan, setup, steps, warnings, needsKind: await obstacleOf(plan, setup) };
+  return withAllObstacles(async (attempt) => {
+    const where = { ...(await whereOf(given, 'r0', signal)), ...rendered, attempt };
+    const { plan, setup, steps } = await readSetup(given, 'r0', where, signal);
+    const warnings = [
+      ...gapWarnings(plan, confinementGaps({ plan, setup, steps }, plan.provider.name)),
+      ...crlfWarnings(setup.objects),
+      ...imageWarnings(plan, bothSides(plan, setup).flat()),
+      ...(await checkStart(plan, setup, signal, attempt)),
+    ];
+    const provider = await providerOfFaults(plan, setup, signal);
+    await attempt(() => refuseMissingDisks(plan, provider, signal));
+    const needsKind = await obstacleOf(plan, setup);
+    if (isToRunHere) await refuseObstacle(given, needsKind, signal);
+    return { plan, setup, steps, warnings, needsKind };
+  });
 }
 
 /**
  * Looks in the manifests for what a run would otherwise find only on its cluster.
  * @returns warnings, where they do not decide
- * @throws UsageError for several set-ups, for a fault that cannot run, and for pods that no node takes
+ * @throws UsageError for several set-ups or users, another topology, a fault that cannot run, and pods
+ * that no node takes
  */
 export async function checkStart(
   plan: Plan,
   setup: Setup,
   signal: AbortSignal,
+  attempt: Attempt = stopAtFirst,
 ): Promise<readonly string[]> {
   const { objects } = setup;
   const servers = serversIn(objects);
   const warnings = [
     ...unsupportedRemarks(objects, servers),
     ...untestedFamilies(plan, bothSides(plan, setup).flat()),
-    ...checkOneSetup(plan, setup),
+    ...((await attempt(() => checkOneSetup(plan, setup))) ?? []),
     ...hiddenValueWarnings(plan),
     ...undefinedKindWarnings(plan, objects),
     ...new Set(
@@ -84,8 +96,13 @@ export async function checkStart(
     ...(await operatorImageWarnings(plan, setup, signal)),
   ];
   const provider = await providerOfFaults(plan, setup, signal);
-  refuseUnfitFaults(plan, { provider, servers, objects });
-  return [...warnings, ...(await checkScheduling(plan, setup, signal))];
+  const facts = { provider, servers, objects };
+  await attempt(() => refuseUnfitFaults(plan, facts));
+  const scheduling = await attempt(() => checkScheduling(plan, setup, signal));
+  await attempt(() => refuseOtherTopology(plan, facts));
+  await attempt(() => refuseUnfitReplicas(plan, setup, facts));
+  await attempt(() => refuseSeveralUsers(plan, setup));
+  return [...warnings, ...(scheduling ?? [])];
 }
 
 /** A report's plan.yaml has the mark in place of each value that may be a secret. */

@@ -12,6 +12,7 @@ import { shippedManifests, shippedNodeTimeoutMs } from '../kube/shipped.ts';
 import { asArgoHook } from '../kube/sync-annotations.ts';
 import { checkedObjects, dropUnknownFields } from '../kube/validate.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { Attempt } from '../model/obstacles.ts';
 import type { Plan, SetupPlan } from '../model/plan.ts';
 import type { Remark } from '../model/remark.ts';
 import { learnSecrets } from '../platform/outlet.ts';
@@ -52,6 +53,8 @@ export interface Where extends Surroundings {
   readonly read?: ReadonlyMap<string, Manifests>;
   /** A run calls this with each source that it has rendered, before it adds anything. */
   readonly onRendered?: (source: Source) => void;
+  /** Runs the checks on which nothing later depends; without it, the first refusal ends the reading. */
+  readonly attempt?: Attempt;
 }
 
 interface Manifests {

@@ -8,6 +8,7 @@ import {
   type FormResult,
   formCluster,
   meetingPlace,
+  replicasPerMaster,
   shownDefect,
 } from './cluster/form.ts';
 import type { WorldState } from './state.ts';
@@ -24,6 +25,8 @@ export interface Former {
    * `pod`.
    */
   meetingPlace(pod: Address, server: ServerView, ask: Ask): Promise<Address>;
+  /** @throws UsageError when so many members cannot give each master the wanted number */
+  replicasPerMaster(members: number, wanted: number): number;
   form(options: FormOptions): Promise<FormResult>;
   /** What the servers show of a defect after `form` has failed; null if the failure is ours. */
   shownDefect(options: FormOptions, attempt: Attempt): Promise<string | null>;
@@ -36,6 +39,7 @@ const formers: ReadonlyMap<Topology, Former> = new Map([
       met: (world) =>
         [...world.views.values()].some(({ server }) => (server?.nodes.length ?? 0) > 1),
       meetingPlace,
+      replicasPerMaster,
       form: formCluster,
       shownDefect,
     },

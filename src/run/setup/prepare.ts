@@ -8,6 +8,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { stopAtFirst } from '../../model/obstacles.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import { releaseHint } from '../../source/gitops/as-manifests.ts';
@@ -83,7 +84,12 @@ export async function prepareSetup(
     );
   }
   const nextPlan = upgradedPlan(plan, first.setup.namespace, first.source.chart?.release.name);
-  const nextWhere = { ...where, chart: where.nextChart, previous: first.source };
+  const nextWhere = {
+    ...where,
+    chart: where.nextChart,
+    previous: first.source,
+    attempt: stopAtFirst,
+  };
   const next = await prepareOne(nextPlan, runId, nextWhere, search, first).catch(blameNextSetup);
   const standIns = standInFields(plan, [first.completed, next.completed]);
   const openings = mergeOpenings(first.openings, next.openings);
@@ -181,18 +187,21 @@ async function prepareOne(
     if (!existing && first === null && bringsOperator(userObjects)) throw ownOperatorError(plan);
     throw noServersError(setup, existing ? namespace : null);
   }
-  withoutUnsupportedHolds(plan, redis); // rejects an impossible plan before anything is created
+  const { attempt = stopAtFirst } = where;
+  // This rejects an impossible plan before anything is created.
+  await attempt(() => withoutUnsupportedHolds(plan, redis));
   // An upgrade may rely on an object of the first set-up.
-  if (!existing && first === null) requireReferences(plan, userObjects, { namespace, where });
+  if (!existing && first === null)
+    await attempt(() => requireReferences(plan, userObjects, { namespace, where }));
   // The probes' pods stay as they are through an upgrade.
   const planned = first === null ? (plan.probes ?? []) : [];
   const probed = { namespace, objects: userObjects, leftOut: source.leftOut };
-  refuseHiddenValues(planned);
+  await attempt(() => refuseHiddenValues(planned));
   // The run of the pull request's own set-up has checked its probes.
-  if (!plan.faults.fromBase) checkProbes(planned, probed);
+  if (!plan.faults.fromBase) await attempt(() => checkProbes(planned, probed));
   const open = openQuestions(setup, userObjects, [...redis, ...sentinels]);
   const withTls = withPrintedTls(setup, userObjects);
-  if (!shipped) requireAccess(userObjects, redis, withTls, open);
+  if (!shipped) await attempt(() => requireAccess(userObjects, redis, withTls, open));
   const given = await credentialsOf(withMountedCa(withTls, userObjects, redis), userObjects);
   const appInput = {
     ...plan.load,
@@ -287,7 +296,7 @@ async function prepareOne(
     const unusedImages = hasUpgrade(plan)
       ? []
       : setup.images.filter(({ from }) => !matched.includes(from));
-    refuseUnsuitableFault(plan, asMapped(redis, objects), operators);
+    await attempt(() => refuseUnsuitableFault(plan, asMapped(redis, objects), operators));
     const applied = addRunLabels(shipped ? objects.map(withServerProgram) : objects, {
       runId,
       namespace,

@@ -1,4 +1,5 @@
 import { UsageError } from '../../model/errors.ts';
+import { stopAtFirst } from '../../model/obstacles.ts';
 import type { Plan } from '../../model/plan.ts';
 import { standardInput } from '../../platform/input-text.ts';
 import { requireOwnCheckout } from '../../platform/own-checkout.ts';
@@ -38,8 +39,9 @@ export async function readSetup(
   if (steps.some(({ command }) => command)) await requireOwnCheckout('.', signal);
   const where = await withPipedManifests(plan, given, signal);
   const read = await readFitted(plan, (fitted) => readOnce(fitted, runId, where, signal), signal);
-  await refuseGaps(read, signal);
-  requireDrillJobs(read);
+  const { attempt = stopAtFirst } = given;
+  await attempt(() => refuseGaps(read, signal));
+  await attempt(() => requireDrillJobs(read));
   return read;
 }
 

@@ -57,11 +57,7 @@ export function requireAccess(
         `the Redis servers ask for a client certificate (tls-auth-clients, by default yes), and the run has none; pass it with ${ca === null ? '--tls and ' : ''}--tls-client secret:NAME or --tls-client file:CERTIFICATE,KEY`,
       );
     }
-    const acl = fileAt(model.container, firstWord(last('aclfile')));
-    const defaultUser = [
-      ...likelyLines(model, 'user'),
-      ...(acl ? linesIn(acl, 'user') : []),
-    ].filter(({ words }) => words[0] === 'default');
+    const defaultUser = userLines(model).filter(({ words }) => words[0] === 'default');
     const off = defaultUser.find(({ words }) => words.includes('off'));
     if (off && authUser === null && !open?.user) {
       throw refusal(
@@ -83,6 +79,25 @@ export function requireAccess(
       );
     }
   }
+}
+
+function userLines(server: Server): Line[] {
+  const acl = fileAt(server.container, firstWord(likelyLines(server, 'aclfile').at(-1)));
+  return [...likelyLines(server, 'user'), ...(acl ? linesIn(acl, 'user') : [])];
+}
+
+/** The rules of each ACL user of a workload's server; empty if the files may not show them all. */
+export function declaredAcl(
+  objects: readonly KubeObject[],
+  workload: KubeObject,
+): ReadonlyMap<string, readonly string[]> {
+  const server = dataServerOf(objects, workload);
+  const isShown = ['user', 'aclfile'].every((name) => server?.setting(name).state !== 'hidden');
+  const lines = server && isShown ? userLines(server).map(({ words }) => words) : [];
+  const known = lines.filter((words): words is string[] => !words.includes(null));
+  return new Map(
+    known.length < lines.length ? [] : known.map(([name = '', ...rules]) => [name, rules]),
+  );
 }
 
 function blankText({ secret, key }: BlankKey): string {

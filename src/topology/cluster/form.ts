@@ -42,9 +42,9 @@ export interface FormResult {
 const minMasters = 3;
 
 /** @throws UsageError when the wanted number would leave fewer than three masters */
-function replicasPerMaster(members: number, wanted: number | undefined): number {
+export function replicasPerMaster(members: number, wanted: number | undefined): number {
   const most = Math.floor(members / minMasters) - 1;
-  if (wanted === undefined || wanted <= most) return wanted ?? most;
+  if (wanted === undefined || wanted <= most || members < minMasters) return wanted ?? most;
   throw new UsageError(
     `--cluster-replicas ${wanted} needs ${minMasters * (wanted + 1)} Redis pods, for ${minMasters} masters; the set-up has ${members}, which allows at most ${most}`,
   );

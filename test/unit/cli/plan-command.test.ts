@@ -30,7 +30,9 @@ test('plan says what is left out and what stands in, as text and as JSON', async
   const { stdout } = await runTool(workspace, args);
   expect(stdout).toMatch(/^# a test of Redis alone leaves out .*web/m);
   expect(stdout).toMatch(/^# stand-in: label disk=ssd/m);
+  expect(stdout).toMatch(/^# would inject:\n# {3}master-delete/m);
   expect(JSON.parse((await runTool(workspace, [...args, '--json'])).stdout)).toMatchObject({
+    faults: expect.arrayContaining(['process-kill']),
     leftOut: ['ConfigMap/web'],
     standIns: [{ kind: 'node-label', name: 'disk=ssd' }],
   });

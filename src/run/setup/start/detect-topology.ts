@@ -29,7 +29,7 @@ export async function detectTopology(context: ObservedContext): Promise<Topology
   if (planned !== null) {
     const topology = topologyOf(planned);
     if (found.length === 0 || found.includes(topology)) return topology;
-    throw new UsageError(`the plan says topology ${planned}, but the servers are a ${names}`);
+    throw otherTopologyError(planned, names);
   }
   if (only === undefined || found.length > 1) {
     throw new UsageError(
@@ -39,6 +39,10 @@ export async function detectTopology(context: ObservedContext): Promise<Topology
   const [name] = only.names;
   if (name !== undefined) recorder.record({ kind: 'topology', name });
   return only;
+}
+
+export function otherTopologyError(planned: TopologyName, found: string): UsageError {
+  return new UsageError(`the plan says topology ${planned}, but the servers are a ${found}`);
 }
 
 /** A master still standalone after this long stays so. */

@@ -36,12 +36,8 @@ type FormedBy = 'tool' | 'self' | 'already';
 export async function form(context: TopologyContext): Promise<FormedBy> {
   const former = formerOf(context.topology);
   const by = await chooseFormer(context, former);
-  if (by !== 'tool' && context.plan.setup.clusterReplicas !== undefined) {
-    const why = former === null ? 'is no Redis Cluster' : 'forms itself';
-    throw new UsageError(
-      `--cluster-replicas is for a cluster that the tool forms, and this set-up ${why}; leave it out`,
-    );
-  }
+  if (by !== 'tool' && context.plan.setup.clusterReplicas !== undefined)
+    throw unformedReplicasError(former);
   context.progress.status(
     by === 'tool'
       ? 'creating the cluster'
@@ -80,6 +76,13 @@ export async function form(context: TopologyContext): Promise<FormedBy> {
   context.recorder.record({ kind: 'formed', by, ...result });
   if (!result.ok) throw new SetupBroken(result.detail, result.failure);
   return by;
+}
+
+export function unformedReplicasError(former: Former | null): UsageError {
+  const why = former === null ? 'is no Redis Cluster' : 'forms itself';
+  return new UsageError(
+    `--cluster-replicas is for a cluster that the tool forms, and this set-up ${why}; leave it out`,
+  );
 }
 
 function unformedSymptom(
