@@ -1,10 +1,11 @@
 import { resolve } from 'node:path';
 import * as core from '@actions/core';
-import { namesSetup, onlyPlanHere } from '../init/plan/only-plan.ts';
+import { onlyPlanHere } from '../init/plan/only-plan.ts';
 import { plansIn } from '../init/plan/plan-file.ts';
 import { describeError, UsageError } from '../model/errors.ts';
 import { allowingPrograms } from '../model/release-file.ts';
 import { escapeControls } from '../model/text/printable.ts';
+import { namesSetup } from '../plan/source-fields.ts';
 import { hideInError } from '../platform/outlet.ts';
 import { expectFolders } from '../platform/own-checkout.ts';
 import { isInterrupted } from '../run/run.ts';

@@ -4,6 +4,7 @@ import { isAbsolute, relative } from 'node:path';
 import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
+import { requireSetupToLint } from '../plan/source-fields.ts';
 import { pathKind } from '../platform/files.ts';
 import { expectFolders } from '../platform/own-checkout.ts';
 import { planFrom } from '../source/plan-from.ts';
@@ -22,11 +23,12 @@ type RefRequest = Pick<
 >;
 
 /** @param running null for the static part alone */
-export function checkAgainstRef(
+export async function checkAgainstRef(
   given: RefRequest,
   running: RunsOptions | null,
   signal: AbortSignal,
 ): Promise<ChangeResult> {
+  if (running === null) requireSetupToLint(given.planPath, given.source.values);
   const invocation = invocationOf('run', given);
   return withBase(given, signal, async (request, plan, commit) => {
     const check = () => checkChange(request, plan, running && { ...running, invocation }, signal);

@@ -7,7 +7,7 @@ import { didYouMean } from '../model/text/suggestion.ts';
 import { cureId } from '../patch/build.ts';
 import { emptySource, originError, type PlanSource } from '../plan/plan-source.ts';
 import type { PlanFieldId } from '../plan/plan-values.ts';
-import { ownSource } from '../plan/source-fields.ts';
+import { ownSource, waysToSetup } from '../plan/source-fields.ts';
 import { targetFieldIds } from '../plan/upgrade.ts';
 import { standardInput } from '../platform/input-text.ts';
 import { planFrom, readPlan } from '../source/plan-from.ts';
@@ -71,7 +71,7 @@ export function refuseUnverifiable({ values, origins }: PlanSource, lintOnly: bo
   if (values.manifests?.split('\n').includes(standardInput))
     refuse('manifests', `fix cannot patch standard input; ${nameFiles}`);
   if (ownSource(values) === null)
-    throw new UsageError(`fix needs a set-up of your own; give a plan, or ${nameFiles}`);
+    throw new UsageError(`fix needs a set-up of your own; ${waysToSetup}`);
   for (const id of targetFieldIds)
     refuse(id, 'fix patches one set-up and tests its own upgrade; use a plan without an upgrade');
   if (!lintOnly) {

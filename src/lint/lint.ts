@@ -7,7 +7,7 @@ import { UsageError } from '../model/errors.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { isInFiles, isShipped, type Plan } from '../model/plan.ts';
 import { emptySource, type PlanSource } from '../plan/plan-source.ts';
-import { ownSource, sourceFieldIds } from '../plan/source-fields.ts';
+import { ownSource, requireSetupToLint, sourceFieldIds } from '../plan/source-fields.ts';
 import { hideChartSecrets, undeployedSecrets } from '../redact/chart-secrets.ts';
 import { hiding } from '../redact/filter.ts';
 import { releaseHint } from '../source/gitops/as-manifests.ts';
@@ -52,6 +52,7 @@ export async function lint(
   signal: AbortSignal = new AbortController().signal,
   defaultProvider: 'auto' | 'kind' = 'auto',
 ): Promise<LintResult> {
+  requireSetupToLint(planPath, flags.values);
   return withConfinedSchemas(async () => {
     const source = await readSource(planPath, flags, signal, defaultProvider);
     const { assumes } = source.plan.setup;
@@ -170,7 +171,8 @@ export async function lintSource(
       releaseHint(setup.manifests) ?? 'only a run can see the pods that an operator creates';
     throw new UsageError(`${source}: no workload${wanted} runs a Redis server; ${hint}`);
   }
-  const isNamed = !isShipped(setup) || planPath !== null || flags.values.topology !== undefined;
+  const isNamed =
+    !isShipped(setup) || (flags.values.topology ?? file.values.topology) !== undefined;
   const unsupported =
     unsupportedServers(objects).length === 0
       ? []

@@ -6,7 +6,7 @@ import { UsageError } from '../../model/errors.ts';
 import { valuesAt } from '../../model/json-value.ts';
 import { isReleaseFile } from '../../model/release-file.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
-import { ownSource } from '../../plan/source-fields.ts';
+import { namesSetup } from '../../plan/source-fields.ts';
 import { isHelmfile, needsProgram } from '../../source/gitops/helmfile.ts';
 import { checkoutsAround, Repository } from '../../source/gitops/repository.ts';
 import { readPlan } from '../../source/plan-from.ts';
@@ -22,12 +22,6 @@ interface Ways {
 export function rootAround(folder: string): string {
   const [checkout = folder] = checkoutsAround(folder);
   return folder === checkout || plansIn(folder).length > 0 ? folder : rootAround(dirname(folder));
-}
-
-export function namesSetup(flags: PlanValues): boolean {
-  const { topology, existing, assertOnly, provider } = flags;
-  const isDeployed = existing ?? (assertOnly && provider === 'kubeconfig');
-  return Boolean(ownSource(flags) || topology || isDeployed);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { isShipped } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import { type CheckTraits, checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
@@ -12,8 +13,13 @@ import { capitalised } from '../verdict-marks.ts';
 /**
  * The line beside the verdict. A failure says what broke: `redis-0 came back with its old address`.
  * An inconclusive run opens with what was decided all the same. A pass says what was done.
+ * A verdict on the shipped manifests says so, because it is easily taken for one on the user's.
  */
 export function headline(report: Report): string {
+  return `${outcomeText(report)}${isShipped(report.plan.setup) ? ' (sample set-up)' : ''}`;
+}
+
+function outcomeText(report: Report): string {
   const { verdict, checks, outsideMasters } = report;
   if (outsideMasters)
     return `The set-up connected to ${outsideMasters.join(', ')}, outside the test cluster`;

@@ -1,11 +1,11 @@
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readInputs } from '../../../src/action/inputs.ts';
 import { mainStep } from '../../../src/action/main-step.ts';
-import { checkChange, lint } from '../../../src/api.ts';
+import { checkChange, fix, lint } from '../../../src/api.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
 import { chooseRows } from '../../../src/run/suite/choice.ts';
 import { readFacts } from '../../../src/run/suite/facts.ts';
@@ -61,6 +61,19 @@ describe('in a repository with a plan', () => {
     runner.with({ lint: 'true', ...inputs });
     expect(await mainStep(signal)).toBe(verdict === 'pass' ? 'success' : 'failure');
     expect(runner.values('GITHUB_OUTPUT').verdict).toBe(verdict);
+  });
+
+  test('without a plan, lint and fix point to init in the CLI, the API and the Action', async () => {
+    rmSync(plan);
+    expect(await command('lint')).toEqual({ code: 64, stdout: '' });
+    const init = 'write a plan with redis-k8s-chaos init';
+    await expect(lint()).rejects.toThrow(init);
+    await expect(checkChange({ base: '.', lintOnly: true })).rejects.toThrow(init);
+    await expect(fix({ lintOnly: true })).rejects.toThrow(init);
+    runner.with({ lint: 'true' });
+    expect(await mainStep(signal)).toBe('failure');
+    expect(runner.summary()).toContain(init);
+    expect((await lint({ topology: 'cluster' })).servers).not.toEqual([]);
   });
 
   test('the Action and the API refuse to choose among plans', async () => {

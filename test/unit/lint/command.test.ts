@@ -134,11 +134,10 @@ describe('the source', () => {
     expect(finding?.confirm).toContain('run --topology cluster-dns --fault');
   });
 
-  test('is said to be the shipped one when none is named', async () => {
+  test('is the shipped one only when it is named', async () => {
     await lint('--topology', 'cluster');
     expect(runner.log()).not.toContain("the tool's own manifests");
-    await lint();
-    expect(runner.log()).toContain("note: these are the tool's own manifests; name yours with");
+    await expect(lint()).rejects.toThrow(/no set-up is named; .* redis-k8s-chaos init/);
   });
 
   test('is refused as a folder in the place of the plan, with the flags that take one', async () => {

@@ -141,16 +141,16 @@ test('a refused upgrade is not reported as carried out', () => {
           return [event, { kind: 'rollout', atUs: event.atUs, faultId: 'f1', ...change, ...more }];
         }),
     });
-  expect(headline(upgraded(null))).toBe('Master redis-0 upgraded');
+  expect(headline(upgraded(null))).toBe('Master redis-0 upgraded (sample set-up)');
   const refused = upgraded('spec: Forbidden');
-  expect(headline(refused)).toBe('The API server refused the upgrade');
+  expect(headline(refused)).toBe('The API server refused the upgrade (sample set-up)');
   expect(answers(refused, null).slice(0, 3)).toMatchObject([
     { topic: 'verdict', answer: 'Failed' },
     { topic: 'target', answer: 'None' },
     { topic: 'outage', answer: 'Not measured' },
   ]);
   const stopped = upgraded('pre-upgrade hooks failed', { hookFailed: true });
-  expect(headline(stopped)).toBe('A hook failed and stopped the upgrade');
+  expect(headline(stopped)).toBe('A hook failed and stopped the upgrade (sample set-up)');
   expect(answers(stopped, null)[1]).toMatchObject({ topic: 'target', answer: 'None' });
   expect(JSON.stringify(stopped.checks.filter(({ verdict }) => verdict === 'fail'))).not.toMatch(
     /API server|immutable/,
@@ -223,7 +223,7 @@ describe('the terminal', () => {
     const reasons = [...reasonsOf(checks), 'cannot clean up'];
     const told = summaryText({ ...report, checks, reasons }, 'report');
     const [why = '', ...rest] = told.split('\n\n').slice(-3);
-    expect(why).toMatch(/^PASS {2}Master redis-0 deleted\n/);
+    expect(why).toMatch(/^PASS {2}Master redis-0 deleted \(sample set-up\)\n/);
     expect(why.match(/nobody looked at/g)).toHaveLength(5);
     expect(why).toMatch(/ {2}cannot clean up\n {2}and \d+ more, above$/);
     expect(rest.join('\n')).toMatch(
@@ -248,14 +248,16 @@ describe('the terminal', () => {
         ...report,
         faults: names.map((name, index) => ({ ...fault, name, id: `f${index}` })),
       });
-    expect(of('master-delete', 'master-delete')).toBe('Master deleted twice');
+    expect(of('master-delete', 'master-delete')).toBe('Master deleted twice (sample set-up)');
     expect(of('process-pause', 'process-kill', 'process-pause')).toBe(
-      'Master frozen twice and killed',
+      'Master frozen twice and killed (sample set-up)',
     );
     expect(of('process-pause', 'process-kill')).toBe(
-      'Master redis-0 frozen; Master redis-0 killed',
+      'Master redis-0 frozen; Master redis-0 killed (sample set-up)',
     );
-    expect(of('process-pause', 'process-kill', 'partition')).toBe('3 faults of 3 kinds');
+    expect(of('process-pause', 'process-kill', 'partition')).toBe(
+      '3 faults of 3 kinds (sample set-up)',
+    );
   });
   test('says once that the machine was too busy, with all checks that it left inconclusive', () => {
     const checks = report.checks.map((check, index) => ({

@@ -19,12 +19,16 @@ test.each([
   [['handover'], false],
 ])('after %j, the headline says that the return was not tested: %s', (aims, isSaid) => {
   const text = headline(reportOf({ faults: attempts(...aims) }));
-  expect(text.endsWith('; the return during the election was not tested')).toBe(isSaid);
+  expect(text.endsWith('; the return during the election was not tested (sample set-up)')).toBe(
+    isSaid,
+  );
 });
 
 test.each(['hit', 'too-slow', undefined])('a second master opens the race after %s', (aim) => {
   const text = (isOpen) => headline(reportOf({ faults: [attempt('f1', aim, isOpen)] }));
-  expect(text(true)).toMatch(/; the race is open: \S+ came back as a second master$/);
+  expect(text(true)).toMatch(
+    /; the race is open: \S+ came back as a second master \(sample set-up\)$/,
+  );
   expect(text(false)).not.toContain('race');
 });
 
@@ -61,7 +65,7 @@ test('a hook that does not hand over is in the headline', () => {
   const [missed, handed] = [{ missedHandover: true }, { id: 'f2', handover: true }];
   const text = (...all) =>
     headline(reportOf({ faults: all.map((one) => ({ ...faultOf({}), ...one })) }));
-  expect(text(missed)).toMatch(/; the master's preStop hook did not hand over$/);
-  expect(text(missed, handed)).toMatch(/did not hand over in 1 fault$/);
+  expect(text(missed)).toMatch(/; the master's preStop hook did not hand over \(sample set-up\)$/);
+  expect(text(missed, handed)).toMatch(/did not hand over in 1 fault \(sample set-up\)$/);
   expect(text(handed)).not.toContain('hook');
 });

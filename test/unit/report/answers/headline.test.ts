@@ -53,8 +53,11 @@ test.each([
   ['known-bad/sentinel-slow-hook', /^A write outage of 1\d\.\ds exceeded the budget of 7\.0s/],
   ['stored-runs/clients', 'ioredis 6.2.0 stayed away beyond the budget (and 1 more client)'],
   ['stored-runs/starved-kind', /^No acknowledged write was lost.*, but the host was too busy/],
-  ['stored-reports/error-image', /completed: pod .* image nosuch:1 cannot be pulled$/],
-  ['known-bad/control-held', /^Master redis-cluster-0 deleted$/],
+  [
+    'stored-reports/error-image',
+    /completed: pod .* image nosuch:1 cannot be pulled \(sample set-up\)$/,
+  ],
+  ['known-bad/control-held', /^Master redis-cluster-0 deleted \(sample set-up\)$/],
 ])('the headline of %s says %s', (name, words) => {
   expect(headline(recorded(name))).toMatch(words);
 });
@@ -66,7 +69,7 @@ test.each([{ expectedRed: true }, { asPlanned: true }] as const)(
       findingOf({ id: 'promotion', verdict: 'fail', headline: 'Excused', ...excuse }),
       findingOf({ id: 'metrics', verdict: 'fail', headline: 'Decisive' }),
     ];
-    expect(headline(reportOf({ verdict: 'fail', checks }))).toBe('Decisive');
+    expect(headline(reportOf({ verdict: 'fail', checks }))).toBe('Decisive (sample set-up)');
   },
 );
 
@@ -126,7 +129,7 @@ describe('with event lines', () => {
   test('names every workload that stood still', () => {
     const eventLines = linesOf([...queue({ workerBackMs: 69_000 }), ...turns(50_000)]);
     expect(headline(built({ ...scriptRun(), eventLines }))).toBe(
-      'Deployment/worker did no job for 49.0s; Deployment/locker also stood still',
+      'Deployment/worker did no job for 49.0s; Deployment/locker also stood still (sample set-up)',
     );
   });
 
@@ -159,9 +162,19 @@ test('the report names the supplied settings that were not judged', () => {
   expect(textWith(undefined)).not.toContain('got the settings');
 });
 
+test('only a run of the shipped manifests says that it tested the sample', () => {
+  const report = reportOf({});
+  const of = (manifests: string | null) =>
+    headline({ ...report, plan: { ...report.plan, setup: { ...report.plan.setup, manifests } } });
+  expect(of(null)).toBe(`${of('k8s')} (sample set-up)`);
+  expect(of('k8s')).not.toContain('sample');
+});
+
 test('two failures with the same headline say it once', () => {
   const checks = ['replication-restored', 'data-kept'].map((id) =>
     findingOf({ id, verdict: 'fail', headline: 'A replica copied another shard' }),
   );
-  expect(headline(reportOf({ verdict: 'fail', checks }))).toBe('A replica copied another shard');
+  expect(headline(reportOf({ verdict: 'fail', checks }))).toBe(
+    'A replica copied another shard (sample set-up)',
+  );
 });

@@ -35,7 +35,9 @@ const stuck = reported(outFor(20, 70), { detail: '<script>a | b</script>' });
 const healthy = reported(outFor(20, 28)).report;
 
 test('the headline and the table set a probe beside Redis', () => {
-  expect(headline(stuck.report)).toBe('Redis was writable after 7.5s; probe login took 49.0s');
+  expect(headline(stuck.report)).toBe(
+    'Redis was writable after 7.5s; probe login took 49.0s (sample set-up)',
+  );
   expect(summaryText(stuck.report, 'report')).toMatch(
     /^ {2}login +fail +49\.0s to 51\.0s +13\.0s +7\.5s +deployment\/web: check$/m,
   );
