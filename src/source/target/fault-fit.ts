@@ -226,7 +226,7 @@ function missingPod({ fault, target }: FaultStep, facts: DeclaredFacts): string 
 }
 
 /** Whether every server surely starts in this mode. */
-function allHaveMode({ objects, servers }: DeclaredFacts, mode: 'cluster' | 'standalone'): boolean {
+export function allHaveMode({ objects, servers }: DeclaredFacts, mode: 'cluster' | 'standalone'): boolean {
   const saying = serversOf(objects).filter(
     (server) =>
       server.kind === 'data' && settingValue(server, 'cluster-enabled') === (mode === 'cluster'),
