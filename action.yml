@@ -75,6 +75,9 @@ inputs:
   release-name:
     description: 'name of the chart''s release; chooses among the releases of a file (default: the last part of chart)'
     required: false
+  site:
+    description: 'the Flux cluster''s root or the overlay for which a release is read, from the repository''s root (default: the release''s only site)'
+    required: false
   run-helmfile:
     description: 'start helmfile for a templated Helmfile, which can run the repository''s commands (not in a plan file) (default: false; true for run and suite)'
     required: false

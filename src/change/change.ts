@@ -26,6 +26,8 @@ interface Outcome {
   readonly edits?: RenderEdits;
   /** Whether watched files change while the rendering of Redis does not. */
   readonly isUnfollowed?: boolean;
+  /** The changed files that production applies and a run does not. */
+  readonly unappliedEdits?: readonly string[];
   /** The images that only the pull request has. */
   readonly newImages?: NewImages;
   /** The fields by which the plan may be weaker than the base's. */

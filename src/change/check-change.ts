@@ -2,6 +2,7 @@
 
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
+import { firstFew } from '../model/text/quantity.ts';
 import { refuseSharedCluster } from '../run/jobs/capacity.ts';
 import { hasUpgrade } from '../source/upgrade/upgraded-plan.ts';
 import { openRuns, type RunsOptions } from '../trials/runs.ts';
@@ -55,6 +56,10 @@ export async function checkChange(
     state.warn('plan changed', text, inPlan);
   }
   noteRenderEdits(change, state);
+  const { unappliedEdits = [] } = change;
+  for (const file of unappliedEdits)
+    state.notTested(`${file} changes, and the test does not apply all that it gives to Redis`);
+  const watchedChanges = [...(change.edits?.files ?? []), ...unappliedEdits];
   const linted = await lintChange(context, change, running === null);
   const differences =
     change.base && change.renderings
@@ -75,7 +80,7 @@ export async function checkChange(
   const stop = ofLint ?? (running && (await gateRuns(toTest, running)));
   state.notes.unshift(...notesOnFailures(state.failures, stop !== null));
   const block = stop ?? gateGaps(context);
-  const isUntested = whyRun === null && change.isUnfollowed === true;
+  const isUntested = whyRun === null && (change.isUnfollowed === true || unappliedEdits.length > 0);
   const { assumes } = plan.setup;
   const { verdict, failures, notes, losesOldWrites } = state;
   const found = {
@@ -94,12 +99,12 @@ export async function checkChange(
     reason:
       block?.reason ??
       (isUntested
-        ? 'not tested, because watched files change and the rendering of Redis does not'
+        ? whyUntested(unappliedEdits)
         : scopeOfPass(state, whyRun !== null, hasNewRoutes, running !== null)),
     changed: whyRun !== null || isUntested,
     isCompared: change.base !== null,
     ...(assumes && { assumes }),
-    ...(change.edits && { watchedChanges: change.edits.files }),
+    ...((change.edits || watchedChanges.length > 0) && { watchedChanges }),
     upgradeVerdict: state.upgradeVerdict,
     differences,
     lint: linted && {
@@ -124,7 +129,8 @@ async function gateRuns(
   const { state, change, plan } = given;
   if (change.whyRun === null && !given.hasNewRoutes) {
     const text = 'a run would test the same as in the base';
-    if (!change.isUnfollowed) state.notes.push({ level: 'notice', title: 'no run', text });
+    if (!change.isUnfollowed && !change.unappliedEdits?.length)
+      state.notes.push({ level: 'notice', title: 'no run', text });
     return null;
   }
   const runs = openRuns({ folder: plan.reportDir, expected: 1, writesPatch: true }, options);
@@ -136,6 +142,12 @@ async function gateRuns(
   if (block || runs.leftovers.length === 0) return block;
   state.judged('error');
   return blockAfter('error', runs.leftovers.join('; '));
+}
+
+function whyUntested(unappliedEdits: readonly string[]): string {
+  return unappliedEdits.length > 0
+    ? `not tested, because the test does not apply the change to ${firstFew(unappliedEdits, 3)}`
+    : 'not tested, because watched files change and the rendering of Redis does not';
 }
 
 /** No comparison can show that a rendering follows a file, so each changed file is named. */

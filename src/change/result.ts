@@ -25,7 +25,7 @@ export interface ChangeResult {
   readonly isCompared: boolean;
   /** The plan's `setup.assumes`. */
   readonly assumes?: readonly string[];
-  /** The changed files that `setup.render` watches or starts, on either side. */
+  /** The changed files that `setup.render` watches or starts, or that a run does not apply. */
   readonly watchedChanges?: readonly string[];
   readonly upgradeVerdict: Verdict | 'skipped';
   readonly differences: readonly Difference[];

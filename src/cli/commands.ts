@@ -150,6 +150,7 @@ const initSourceNames = [
   'chart-version',
   'values',
   'release-name',
+  'site',
   'run-helmfile',
   'run-render',
   'helmfile-environment',

@@ -14,7 +14,7 @@ import type { Candidate, SearchResult } from './search/candidates.ts';
 const defaultsNote =
   "this tests the chart's default values; give production's with --values FILE, or in the plan's setup.values";
 const maxNamedInstallers = 10;
-const choosingFields = ['selector', 'releaseName', 'helmfileEnvironment'] as const;
+const choosingFields = ['selector', 'releaseName', 'site', 'helmfileEnvironment'] as const;
 
 /** A set-up to write a plan for. */
 export interface Choice
@@ -87,7 +87,9 @@ function choiceOf(candidates: readonly Candidate[], source: PlanValues): Choice 
   const named = source.chart ?? source.manifests?.replaceAll('\n', ', ') ?? '';
   const site = source.helmfileEnvironment
     ? `the environment ${source.helmfileEnvironment}`
-    : source.values?.join(', ');
+    : source.site
+      ? `the site ${source.site}`
+      : source.values?.join(', ');
   const found = candidates.map(
     ({ kind, paths, description }) =>
       `${kind} ${paths.join(', ')}${site ? ` with ${site}` : ''} (${description})`,
@@ -207,6 +209,7 @@ export function flagsOf(source: PlanValues): string {
     ...flags('chart-version', [source.chartVersion]),
     ...flags('values', source.values),
     ...flags('release-name', [source.releaseName]),
+    ...flags('site', [source.site]),
     ...flags('helmfile-environment', [source.helmfileEnvironment]),
     ...flags('selector', [source.selector]),
     ...(source.runHelmfile ? ['--run-helmfile'] : []),

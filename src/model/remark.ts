@@ -3,11 +3,28 @@ export type RemarkKind =
   | 'selection'
   /** A hook that an upgrade runs in production, and not in the run. */
   | 'untested-hook'
-  /** What production applies and a run does not. */
-  | 'not-applied';
+  | InputRemark['kind'];
+
+/** A remark on an input of production that a run lacks. No edit to its files counts as tested. */
+interface InputRemark {
+  readonly kind: /** What production applies and a run does not. */
+    | 'not-applied'
+    /** What the plan supplies in its place. */
+    | 'replaced';
+  readonly text: string;
+  /** Files and folders, as the user reaches them. */
+  readonly files: readonly string[];
+}
 
 /** One line about how a set-up was read. It has a kind if a command shows it apart from the rest. */
-export type Remark = string | { readonly kind: RemarkKind; readonly text: string };
+export type Remark =
+  | string
+  | InputRemark
+  | { readonly kind: Exclude<RemarkKind, InputRemark['kind']>; readonly text: string };
+
+export function unappliedFiles(remarks: readonly Remark[]): string[] {
+  return remarks.flatMap((one) => (typeof one !== 'string' && 'files' in one ? one.files : []));
+}
 
 /** The lines, each once. */
 export function remarkTexts(remarks: readonly Remark[]): string[] {

@@ -87,7 +87,7 @@ export class Mirror {
       await this.addChart(repository.shown(release.chart.chart));
     const path = this.add(choice.path);
     const copied = await chooseRelease({ ...choice, path }, search).catch(nullIfRefused);
-    const essence = ({ problems, unknowns, remarks: _, ...rest }: DeclaredRelease) =>
+    const essence = ({ problems, unknowns, remarks: _, sites, ...rest }: DeclaredRelease) =>
       canonicalJson([rest, problems.length, unknowns.length]);
     if (copied === null || essence(copied.release) !== essence(release)) {
       for (const file of repository.files)

@@ -48,7 +48,9 @@ export async function openDraft(plan: Plan, where: Where, signal: AbortSignal): 
   }
 }
 
-type Part = Partial<Pick<Plan['setup'], 'manifests' | 'chart' | 'values' | 'repo' | 'releaseName'>>;
+type Part = Partial<
+  Pick<Plan['setup'], 'manifests' | 'chart' | 'values' | 'repo' | 'releaseName' | 'site'>
+>;
 
 async function copied<T extends Part>(
   part: T,
@@ -71,7 +73,7 @@ async function copied<T extends Part>(
     return {
       ...copy,
       chart: await mirror.addRelease(
-        { ...choice, releaseName: part.releaseName, path: chart },
+        { ...choice, releaseName: part.releaseName, site: part.site, path: chart },
         signal,
       ),
     };

@@ -57,6 +57,9 @@ export function checkConsistency(values: PlanValues, origins: Origins): void {
       'it belongs to a Helmfile, and none is given; name one with --chart',
     );
   }
+  if (values.site !== undefined && !isReleaseFile(values.chart)) {
+    refuse('site', 'it belongs to a Flux or Argo CD release; name its file with --chart');
+  }
   const isPlainChart = !isReleaseFile(values.chart);
   if (isPlainChart && values.repo?.startsWith('oci:')) {
     refuse('repo', 'a chart in a registry is named whole: --chart oci://HOST/PATH/NAME');

@@ -120,6 +120,7 @@ function planOf(values: PlanValues, provider: ProviderName | 'auto', seed: numbe
       ...(values.setString && { setString: values.setString }),
       ...(values.setFile && { setFile: values.setFile }),
       ...(values.releaseName && { releaseName: values.releaseName }),
+      ...(values.site && { site: values.site }),
       ...(values.runHelmfile && { runHelmfile: true }),
       ...(values.helmfileEnvironment && { helmfileEnvironment: values.helmfileEnvironment }),
       ...(values.onlyRedis && { onlyRedis: true }),

@@ -142,6 +142,16 @@ export const setupFields = {
     description: "name of the chart's release; chooses among the releases of a file",
     of: (plan) => plan.setup.releaseName ?? null,
   }),
+  site: field('nothing', {
+    path: 'setup.site',
+    flag: 'site',
+    placeholder: 'FOLDER',
+    codec: text(),
+    defaultText: "the release's only site",
+    description:
+      "the Flux cluster's root or the overlay for which a release is read, from the repository's root",
+    of: (plan) => plan.setup.site ?? null,
+  }),
   runHelmfile: field('program', {
     path: 'setup.runHelmfile',
     flag: 'run-helmfile',

@@ -22,6 +22,7 @@ export const sourceFieldIds = [
   'setString',
   'setFile',
   'releaseName',
+  'site',
   'runHelmfile',
   'helmfileEnvironment',
   'onlyRedis',

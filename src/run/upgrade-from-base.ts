@@ -60,6 +60,7 @@ const sharedIds = [
   'setFile',
   'releaseName',
   'namespace',
+  'site',
   'helmfileEnvironment',
   'images',
 ] as const;

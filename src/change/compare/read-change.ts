@@ -30,7 +30,7 @@ import { drawnSecrets, withSameDraw } from './drawn-secrets.ts';
 import { withoutDrawn } from './drawn-values.ts';
 import { refuseLostFiles } from './lost-files.ts';
 import { withNamedFiles } from './named-files.ts';
-import { editedPrograms, renderEdits } from './render-edits.ts';
+import { changedFiles, editedPrograms, renderEdits } from './render-edits.ts';
 import { type SetupDigest, setupDigest } from './setup-digest.ts';
 import { sourceIds, weakenedFields } from './weaker-plan.ts';
 
@@ -121,8 +121,10 @@ export async function readChange(
   const drawn = drawnSecrets(render ? head.source.objects : [], secondOf(head, headAgain));
   const objects = withSameDraw(old.source.objects, secondOf(old, oldAgain), drawn);
   const [before, now] = [mappedObjects(old), mappedObjects(head)];
+  const unappliedEdits = await changedFiles(base, [...old.unapplied, ...head.unapplied]);
   const compared = {
     head,
+    unappliedEdits,
     base: { ...old, forLint: { ...old.forLint, read: { ...old.source, objects } } },
     ...(edits && { edits }),
     routes: changedRoutes(head.source, old.source, plan.setup),

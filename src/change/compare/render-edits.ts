@@ -22,26 +22,14 @@ export async function renderEdits(
   signal: AbortSignal,
 ): Promise<RenderEdits> {
   const renders = [old, head].flatMap((one) => one ?? []);
-  // The Action's base lies inside the head.
-  const baseInHead = `${relative('.', base)}/`;
-  const digest = async (file: string) =>
-    (await pathKind(file)) === 'file' ? sha256OfFile(file) : null;
-  const changed = async (texts: readonly string[], filesOf: typeof filesNamed) => {
-    const found = await Promise.all(
-      texts.flatMap((one) => [filesOf(one, '.'), filesOf(one, base)]),
-    );
-    const files: string[] = [];
-    for (const file of new Set(found.flat().filter((one) => !one.startsWith(baseInHead))))
-      if ((await digest(file)) !== (await digest(join(base, file)))) files.push(file);
-    return files;
-  };
-  const scripts = await changed(
+  const scripts = await changedFiles(
+    base,
     renders.map(({ command }) => command),
     scriptsOf,
   );
-  const watched = await changed(
+  const watched = await changedFiles(
+    base,
     renders.flatMap(({ watch }) => watch),
-    filesNamed,
   );
   return {
     // A command may leave its products among the watched files.
@@ -49,6 +37,25 @@ export async function renderEdits(
     scripts,
     hasOtherCommand: old !== undefined && old.command !== head?.command,
   };
+}
+
+/** The files that differ from the base's, among those that `texts` name on either side. */
+export async function changedFiles(
+  base: string,
+  texts: readonly string[],
+  filesOf: typeof filesNamed = filesNamed,
+): Promise<string[]> {
+  // The Action's base lies inside the head.
+  const baseInHead = `${relative('.', base)}/`;
+  const digest = async (file: string) =>
+    (await pathKind(file)) === 'file' ? sha256OfFile(file) : null;
+  const found = await Promise.all(
+    [...new Set(texts)].flatMap((one) => [filesOf(one, '.'), filesOf(one, base)]),
+  );
+  const files: string[] = [];
+  for (const file of new Set(found.flat().filter((one) => !one.startsWith(baseInHead))))
+    if ((await digest(file)) !== (await digest(join(base, file)))) files.push(file);
+  return files;
 }
 
 /** `setup.render.command` and the scripts, as far as the change edits them. */

@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { relative, resolve } from 'node:path';
 import {
   chartFiles,
   type FileContext,
@@ -15,8 +15,9 @@ import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
 import { isReleaseFile } from '../../model/release-file.ts';
-import { remarksOfKind } from '../../model/remark.ts';
+import { remarksOfKind, unappliedFiles } from '../../model/remark.ts';
 import { pathKind } from '../../platform/files.ts';
+import { deployersRemarks } from '../../source/gitops/as-manifests.ts';
 import { releasesIn } from '../../source/gitops/find-releases.ts';
 import { Repository } from '../../source/gitops/repository.ts';
 import type { RenderedChart } from '../../source/render/chart.ts';
@@ -45,6 +46,8 @@ export interface SetupDigest {
   readonly objects: readonly KubeObject[];
   /** The files that generators of Secrets lack. */
   readonly missingFiles: readonly string[];
+  /** The files and folders that production applies and a run does not, from the working folder. */
+  readonly unapplied: readonly string[];
 }
 
 /** Reads the files of a source from the working folder, and renders nothing. */
@@ -72,6 +75,7 @@ export async function setupDigest(
     hidden: parts.flatMap(({ hidden }) => hidden ?? []),
     objects: parts.flatMap(({ objects }) => objects),
     missingFiles: parts.flatMap(({ missingFiles }) => missingFiles),
+    unapplied: parts.flatMap(({ unapplied }) => unapplied),
   };
 }
 
@@ -84,7 +88,7 @@ export function certificateFiles({ tls, tlsClient }: Plan['setup']): readonly st
 
 async function sourceParts(
   source: SplitSource & { readonly chart?: RenderedChart | undefined },
-  setup: { readonly chart?: string | null; readonly steps?: unknown },
+  setup: Partial<Pick<Plan['setup'], 'chart' | 'manifests' | 'site' | 'steps'>>,
   context: FileContext,
 ): Promise<SetupDigest> {
   const { objects, chart, leftOut = [] } = source;
@@ -102,6 +106,8 @@ async function sourceParts(
     blocked: blockedRoutes({ objects, leftOut, servers: subjectsOf(objects) }),
   };
   const missingFiles = missingGeneratorFiles([...objects, ...leftOut]);
+  const remarks = [...(chart?.remarks ?? []), ...deployersRemarks(setup.manifests, objects)];
+  const unapplied = unappliedFiles(remarks).map((file) => relative('.', file));
   if (!chart) {
     return {
       inputs: [compared, harm],
@@ -109,12 +115,13 @@ async function sourceParts(
       rendered: compared,
       objects,
       missingFiles,
+      unapplied,
     };
   }
 
   const { release } = chart;
   const files = await chartFiles(release, context);
-  const declaration = await declarationParts(setup.chart ?? '', context);
+  const declaration = await declarationParts(setup.chart ?? '', setup.site, context);
   const whole = chart.whole ?? chart;
   const ofChart = [...whole.objects, ...whole.laterHooks];
   const names = new Set(ofChart.map(objectName));
@@ -132,10 +139,10 @@ async function sourceParts(
   const mayHaveStandIn =
     declaration?.hasUnknowns &&
     textsIn(compared).some((text) => release.passwords.some((one) => text.includes(one)));
-  const unapplied = declaration?.isPartlyApplied || mayHaveStandIn ? declaration.files : null;
+  const unrendered = declaration?.isPartlyApplied || mayHaveStandIn ? declaration.files : null;
   // Steps may add APIs, for which the chart renders more.
-  const effects = setup.steps ? inputs : [rendered, harm, release.actions, unapplied];
-  return { inputs, effects, rendered, hidden, objects, missingFiles };
+  const effects = setup.steps ? inputs : [rendered, harm, release.actions, unrendered];
+  return { inputs, effects, rendered, hidden, objects, missingFiles, unapplied };
 }
 
 /** Secrets are decoded, so that a drawn password can be told from the text around it. */
@@ -161,11 +168,21 @@ interface Declaration {
 }
 
 /** A GitOps release's files also hold what is not applied, such as encrypted values. */
-async function declarationParts(path: string, context: FileContext): Promise<Declaration | null> {
+async function declarationParts(
+  path: string,
+  site: string | undefined,
+  context: FileContext,
+): Promise<Declaration | null> {
   const hasDeclaration = isReleaseFile(path) && (await pathKind(path)) === 'file';
   if (!hasDeclaration) return null;
   const repository = Repository.around(path);
-  const releases = releasesIn(repository, repository.inside('.', resolve(path)) ?? path);
+  const file = repository.inside('.', resolve(path)) ?? path;
+  const releases = releasesIn(
+    repository,
+    file,
+    null,
+    site ? repository.fromRoot(site, file) : null,
+  );
   const inputs = releases
     .flatMap((release) => release.inputs)
     .filter((input) => repository.has(input))

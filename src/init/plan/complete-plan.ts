@@ -12,6 +12,7 @@ import { parsePlan } from '../../plan/parse.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
 import { pathKind } from '../../platform/files.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
+import { deployersRemarks } from '../../source/gitops/as-manifests.ts';
 import { notAppliedWarnings } from '../../source/gitops/declared-release.ts';
 import { cacheReason, lossWarning, singleServer } from '../../source/parts/data-loss.ts';
 import { dataServerOf } from '../../source/parts/declared-servers.ts';
@@ -166,8 +167,10 @@ export async function completePlan(
       redis.length > 1 ||
       sentinels.length > 0 ||
       redis.some((one) => dataServerOf(objects, one)?.replicas !== 1);
+    const deployed = deployersRemarks(located(root, source).manifests, objects);
+    const notApplied = notAppliedWarnings([...rendered.remarks, ...deployed]);
     draft = withNotes({ ...draft, isReplicated }, [
-      ...notAppliedWarnings(rendered.remarks),
+      ...notApplied,
       ...selectionRemarks(rendered.remarks),
     ]);
     if (resource) draft = onKind(draft);
@@ -219,7 +222,7 @@ export async function completePlan(
       ]),
       status: 'accepted',
       problem: null,
-      lacksInput: notAppliedWarnings(rendered.remarks).length > 0,
+      lacksInput: notApplied.length > 0,
       needsKind,
       nightly: nightlyInputs(await planOf(draft.values), objects),
       clients,

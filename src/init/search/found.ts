@@ -12,7 +12,7 @@ export interface FoundSetup {
   /** What a plan needs besides the paths. */
   readonly settings?: Pick<
     PlanValues,
-    'values' | 'set' | 'releaseName' | 'selector' | 'helmfileEnvironment'
+    'values' | 'set' | 'releaseName' | 'selector' | 'site' | 'helmfileEnvironment'
   >;
   /** The site or environment that its settings choose. */
   readonly site?: string;

@@ -37,9 +37,7 @@ export function findOperators(
   charts: Charts,
 ): OperatorSource[] {
   const declared: Declared[] = [
-    ...releases
-      .filter(({ isOnlyBase, chartName }) => !isOnlyBase && suggestsOperator(chartName ?? ''))
-      .map(ofRelease),
+    ...releases.filter(({ chartName }) => suggestsOperator(chartName ?? '')).map(ofRelease),
     ...kustomizations.possibleDefiners(suggestsOperator).map(({ folder, inputs, content }) => ({
       path: folder,
       inputs,

@@ -31,8 +31,21 @@ export function findRedisReleases(
   const releases = findReleases(
     repository.root,
     repository.files.filter((file) => sourceFile.test(file)),
-  ).filter(({ repeatsBase }) => !repeatsBase);
-  const found = releases.flatMap((release): FoundSetup[] => {
+  );
+  const offers = releases.flatMap((release) => offersOf(repository, release));
+  // A site gets one release, which its base's file and each of its patches stand for. A patch under
+  // the release's name is where the site's values are, so it comes first.
+  const rank = ({ base }: Release) => (base === undefined ? 1 : base.isNamed ? 0 : 2);
+  const identity = ({ base, file, name, namespace, site }: Release) =>
+    JSON.stringify([base?.file ?? file, name, namespace, site]);
+  const preferred = new Map(
+    offers
+      .map(({ release }) => release)
+      .sort((a, b) => rank(b) - rank(a))
+      .map((one) => [identity(one), one]),
+  );
+  const isPreferred = (one: Release) => preferred.get(identity(one)) === one;
+  const found = offers.flatMap(({ release, site, isAside }): FoundSetup[] => {
     if (release.name === null) return templatedReleases(repository, release.file);
     const redis = redisOf(release, charts);
     if (redis === null) return [];
@@ -45,23 +58,40 @@ export function findRedisReleases(
         inputs: [...new Set([file, ...inputs, ...local])],
         description: `${kind} ${name}: ${redis}`,
         stageHints: [name, ...inputs],
-        isPart:
-          release.isOnlyBase === true &&
-          inputs.every((one) => countsFor(stageOf(repository, one), stageOf(repository, file))),
+        isPart: !isPreferred(release) || isAside,
         warnings: notAppliedWarnings(release.remarks),
         besideFiles: besideFilesOf(repository, charts, release),
         isBundled: !redisChart.test(release.chartName ?? ''),
-        ...(isOneOfSeveral && { settings: { releaseName: name } }),
+        settings: { ...(isOneOfSeveral && { releaseName: name }), ...(site && { site }) },
+        ...(site && { site }),
         ...(chart !== null &&
-          release.problems.length === 0 && { fingerprint: canonicalJson([name, chart, values]) }),
+          release.problems.length === 0 && {
+            fingerprint: canonicalJson([name, chart, values, site ?? null]),
+          }),
       },
     ];
   });
+  const all = releases.filter((one) => (one.sites ?? [one]).some(isPreferred));
   return {
     found,
-    unsupported: releases.flatMap(unsupportedIn),
-    all: releases,
+    unsupported: all.flatMap(unsupportedIn),
+    all,
   };
+}
+
+/** One offer for each site, unless all get the same. An example or a test cannot replace its base. */
+function offersOf(repository: Repository, release: Release) {
+  const own = stageOf(repository, release.file);
+  const sites = (release.sites ?? []).map((one) => {
+    const stage = stageOf(repository, one.site ?? '.');
+    return {
+      release: one,
+      site: one.site,
+      isAside: stage !== own && !countsFor(stage, 'unmarked'),
+    };
+  });
+  const whole = { release, site: null, isAside: false };
+  return sites.every(({ isAside }) => isAside) ? [whole, ...sites] : sites;
 }
 
 /** The files that are applied beside a release, with a claim or a Secret's template that its values name. */

@@ -194,6 +194,7 @@ export const plan = object('The plan as carried out', {
       'Values of the chart; a list, except in reports of the first release',
     ),
     ...chartOptions,
+    site: optional(text('Folder from which a cluster gets the GitOps release')),
     runHelmfile: optional(flag('Whether helmfile was allowed to evaluate a templated Helmfile')),
     helmfileEnvironment: optional(text('Environment for which a Helmfile was read')),
     onlyRedis: optional(flag('Whether only Redis and what it depends on was deployed')),

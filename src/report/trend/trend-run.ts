@@ -208,6 +208,7 @@ export function factsOf(report: Report): Pick<TrendRun, 'question' | 'variant' |
       '--chart-version': given(...charts.map(({ chartVersion }) => chartVersion)),
       '--selector': given(setup.selector),
       '--release-name': given(setup.releaseName),
+      '--site': given(setup.site),
       '--helmfile-environment': given(setup.helmfileEnvironment),
       '--image': pairs(setup.images),
       '--values': charts.flatMap(({ values }) => given(...[values].flat())),

@@ -9,6 +9,8 @@ import { type Declaration, isKind, nameOf, type Repository } from './repository.
 /** One of an Application's sources. */
 export interface Source {
   readonly value: JsonMap;
+  /** Where the Application has it. */
+  readonly field: YamlPath;
   at(...path: YamlPath): Position;
 }
 
@@ -22,6 +24,7 @@ export function sourcesOf({ value, at }: Declaration): Source[] {
   const paths: YamlPath[] = asList(sources).map((_, index) => ['sources', index]);
   return (paths.length > 0 ? paths : isMap(source) ? [['source']] : []).map((path, index) => ({
     value: asMap(asList(sources)[index] ?? source),
+    field: ['spec', ...path],
     at: (...rest) => at(['spec', ...path, ...rest]),
   }));
 }
@@ -249,20 +252,20 @@ class SourceFiles {
 function remarkOnTheRest(reading: Reading, application: Declaration, source: Source): void {
   const helm = asMap(source.value.helm);
   for (const field of ['skipCrds', 'kubeVersion', 'apiVersions']) {
-    if (helm[field]) reading.notApplied(source.at('helm', field), `helm.${field}`);
+    if (helm[field])
+      reading.notApplied(application, [...source.field, 'helm', field], `helm.${field}`);
   }
   for (const other of sourcesOf(application)) {
-    const isOwn = other.at().line === source.at().line && other.at().column === source.at().column;
+    const isOwn = `${other.field}` === `${source.field}`;
     if (!isOwn && (other.value.chart ?? other.value.path) !== undefined) {
-      reading.notApplied(other.at(), 'this other source of the Application');
+      reading.notApplied(application, other.field, 'this other source of the Application');
     }
   }
   for (const name of ['.argocd-source.yaml', `.argocd-source-${nameOf(application)}.yaml`]) {
     const path = reading.localChart && reading.repository.inside(reading.localChart, name);
     if (!path || !reading.repository.has(path)) continue;
-    reading.notApplied(
-      { file: reading.repository.shown(path), line: 1, column: 1 },
-      'this override',
-    );
+    const at = () => ({ file: reading.repository.shown(path), line: 1, column: 1 });
+    const value = reading.repository.declarations(path)[0]?.value ?? {};
+    reading.notApplied({ file: path, value, at }, [], 'this override');
   }
 }

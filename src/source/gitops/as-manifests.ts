@@ -1,12 +1,22 @@
-/** What to say when a GitOps release is given as manifests. */
+/** What to say when a part of a GitOps repository is given as manifests. */
 
 import { globSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { posix, resolve } from 'node:path';
+import { asList, asMap, fieldAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Remark } from '../../model/remark.ts';
 import { shellWord } from '../../model/text/shell-word.ts';
+import { kustomizationNames } from '../render/kustomize-words.ts';
+import { sourcesOf } from './argo-application.ts';
 import type { DeclaredRelease } from './declared-release.ts';
 import { releasesIn } from './find-releases.ts';
-import { Layout } from './flux/layout.ts';
+import { routesOf, withBuiltApplier } from './flux/deployed.ts';
+import { fluxKustomizationGroup, Layout } from './flux/layout.ts';
+import { patchesOf } from './flux/patches.ts';
+import { isSwitchedOff, Substitution } from './flux/variables.ts';
+import { Reading } from './reading.ts';
 import { Repository } from './repository.ts';
+import { leavesOf } from './values.ts';
 
 const maxListed = 10;
 
@@ -60,4 +70,81 @@ function releasesAt(path: string): { readonly path: string; readonly release: De
   return all.flatMap((release) =>
     all.length > 1 && isPatched(release) ? [] : { path: repository.shown(release.file), release },
   );
+}
+
+/**
+ * The remarks on what Flux and Argo CD change in these objects on their way into a cluster.
+ * @param paths one on each line, as in `--manifests`
+ */
+export function deployersRemarks(
+  paths: string | null | undefined,
+  objects: readonly KubeObject[],
+): Remark[] {
+  const repositories = new Map<string, Repository>();
+  return (paths?.split('\n') ?? []).flatMap((path) => {
+    const own = Repository.around(path);
+    const repository = repositories.get(own.root) ?? own;
+    repositories.set(own.root, repository);
+    const given = repository.inside('.', resolve(path));
+    if (given === null || !repository.has(given)) return [];
+    const kustomization = kustomizationNames.map((name) => posix.join(given, name));
+    const file = kustomization.find((one) => repository.has(one)) ?? given;
+    const hasFlux = repository.byName('Kustomization', fluxKustomizationGroup).size > 0;
+    const sites = hasFlux ? Layout.of(repository).sitesOf(file) : [];
+    const argo = new Reading(repository, null);
+    noteApplications(argo, given);
+    return [
+      argo,
+      ...sites.map((site) => readAppliers(new Reading(repository, null, site), file, objects)),
+    ].flatMap(({ remarks }) => remarks);
+  });
+}
+
+function noteApplications(reading: Reading, given: string): void {
+  const { repository } = reading;
+  for (const application of [...repository.byName('Application', 'argoproj.io').values()].flat()) {
+    for (const { value, field } of sourcesOf(application)) {
+      if (!value.kustomize || repository.fromRoot(String(value.path), application.file) !== given)
+        continue;
+      reading.notApplied(application, [...field, 'kustomize'], "the Application's kustomize");
+    }
+  }
+}
+
+function readAppliers(reading: Reading, file: string, objects: readonly KubeObject[]): Reading {
+  const { repository } = reading;
+  for (const route of routesOf(reading, file)) {
+    const { applier } = withBuiltApplier(reading, route);
+    if (applier === null) continue;
+    // The overlays outside the given folder count too: they are what this cluster gets.
+    const overlays = route.overlays.filter((one) => one.file !== file);
+    for (const object of objects) {
+      const declaration = { ...applier, value: { ...object } };
+      for (const { owner, field } of patchesOf(repository, { overlays, applier }, declaration))
+        reading.notApplied(owner, field, `this patch of ${object.kind} ${object.metadata.name}`);
+    }
+    const text = JSON.stringify(objects);
+    for (const owner of [...overlays, applier]) {
+      const prefix = owner === applier ? ['spec'] : [];
+      for (const field of ['images', 'replicas'].map((name) => [...prefix, name])) {
+        const names = asList(fieldAt(owner.value, field)).map((one) => String(asMap(one).name));
+        if (names.some((name) => text.includes(`"${name}`)))
+          reading.notApplied(owner, field, field.join('.'));
+      }
+    }
+    const variables = new Reading(repository, null, reading.site);
+    const substitution = new Substitution(variables, [route]);
+    const at = () => applier.at(['spec', 'postBuild']);
+    const isChanged = (one: KubeObject) =>
+      !isSwitchedOff({ ...one }) &&
+      leavesOf(one).some(
+        ([, leaf]) => `${leaf}`.includes('${') && substitution.text(`${leaf}`, at) !== leaf,
+      );
+    if (objects.some(isChanged)) {
+      const words =
+        'these variables are not substituted in manifests, so the tested objects may differ from yours';
+      reading.differs(at(), words, variables.inputs);
+    }
+  }
+  return reading;
 }

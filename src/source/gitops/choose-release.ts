@@ -11,6 +11,7 @@ import { isHelmfile, needsProgram } from './helmfile.ts';
 import { helmfileEnvironments } from './helmfile-environments.ts';
 import { buildRelease } from './helmfile-program.ts';
 import { isKind, Repository } from './repository.ts';
+import { sitesOf } from './sites.ts';
 
 export interface ReleaseChoice {
   /** The file, as in `--chart`. */
@@ -18,6 +19,8 @@ export interface ReleaseChoice {
   readonly releaseName?: string | undefined;
   /** Tells releases of the same name apart. */
   readonly namespace: string;
+  /** From the root of the repository. */
+  readonly site?: string | undefined;
   readonly runHelmfile?: boolean | undefined;
   readonly helmfileEnvironment?: string | undefined;
 }
@@ -48,7 +51,8 @@ export async function chooseRelease(
   }
   const choose = (all: readonly DeclaredRelease[]) => among(all, choice, repository, file);
   const needs = isHelmfile(file, repository.text(file) ?? '') && needsProgram(repository, file);
-  if (!needs) return { repository, release: choose(releasesIn(repository, file)) };
+  const site = choice.site === undefined ? null : knownSite(repository, file, choice.site);
+  if (!needs) return { repository, release: choose(releasesIn(repository, file, null, site)) };
   const { position, why } = needs;
   if (!choice.runHelmfile) {
     throw new UsageError(
@@ -68,6 +72,14 @@ export async function chooseRelease(
     if (error instanceof UsageError && hint) error.message += `\n${remark}`;
     throw error;
   }
+}
+
+function knownSite(repository: Repository, file: string, given: string): string {
+  const sites = sitesOf(repository, file);
+  const site = repository.fromRoot(given, file);
+  if (site !== null && sites.includes(site)) return site;
+  const others = sites.length > 0 ? `its sites are ${sites.join(', ')}` : 'it has no site';
+  throw new UsageError(`site ${given}: it does not deploy ${repository.shown(file)}; ${others}`);
 }
 
 /** With one release, a name that matches none renames it. */

@@ -14,10 +14,12 @@ export interface DeclaredRelease {
   readonly name: string | null;
   /** Whether its file declares others too. */
   readonly isOneOfSeveral: boolean;
-  /** Whether every overlay changes it with a patch file, so that no cluster gets it as it is. */
-  readonly isOnlyBase?: boolean;
-  /** Whether it is a patch under another name that adds nothing to what its base's file gives. */
-  readonly repeatsBase?: boolean;
+  /** The folder from which a cluster gets it; null if it has none, or is read for none. */
+  readonly site: string | null;
+  /** How each of its sites gets it, if it is read for none and they differ from that. */
+  readonly sites?: readonly DeclaredRelease[];
+  /** Only if its file is a patch: the patched release's file, and whether the patch has its name. */
+  readonly base?: { readonly file: string; readonly isNamed: boolean };
   /** The name that Helm gets. */
   readonly releaseName: string | null;
   readonly namespace: string | null;
@@ -84,6 +86,11 @@ export function unknownsIn(text: string, unknowns: readonly Unknown[]): Unknown[
 
 export function fileAndLine({ file, line }: Position): string {
   return `${file}:${line}`;
+}
+
+/** The files that say how it is rendered: its inputs without its chart. */
+export function settingFiles({ inputs, isChartLocal, chart }: DeclaredRelease): string[] {
+  return inputs.filter((input) => !isChartLocal || input !== chart?.chart);
 }
 
 /** The remarks on what production applies and a run does not, as warnings. */

@@ -146,14 +146,16 @@ export function readHelmfileRelease(reading: Reading, entry: HelmfileEntry): Dec
     }
   }
   const isSet = (value: unknown) => (Array.isArray(value) ? value.length > 0 : Boolean(value));
+  const file = entry.parts[0]?.file ?? entry.file;
+  const own: Declaration = { file, value: release, at: (path) => at(...path) };
   for (const field of unapplied) {
-    if (isSet(release[field])) reading.notApplied(at(field), field);
+    if (isSet(release[field])) reading.notApplied(own, [field], field);
   }
   for (const part of entry.parts) {
-    if (isSet(part.value.hooks)) reading.notApplied(part.at(['hooks']), 'hooks');
+    if (isSet(part.value.hooks)) reading.notApplied(part, ['hooks'], 'hooks');
     for (const field of ['postRenderer', 'args']) {
       if (!isSet(asMap(part.value.helmDefaults)[field])) continue;
-      reading.notApplied(part.at(['helmDefaults', field]), `helmDefaults.${field}`);
+      reading.notApplied(part, ['helmDefaults', field], `helmDefaults.${field}`);
     }
   }
   return reading.finish({

@@ -1,8 +1,8 @@
 import { posix, relative } from 'node:path';
 import { assignments, keyExcess, suggestsSecret } from '../../kube/helm/chart-values.ts';
 import { type Position, UsageError } from '../../model/errors.ts';
-import { asMap, isMap, type JsonMap } from '../../model/json-value.ts';
-import type { Remark, RemarkKind } from '../../model/remark.ts';
+import { asMap, fieldAt, isMap, type JsonMap } from '../../model/json-value.ts';
+import type { Remark } from '../../model/remark.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import {
   type DeclaredRelease,
@@ -12,7 +12,8 @@ import {
   type Unknown,
   unknownsIn,
 } from './declared-release.ts';
-import { declarationsIn, type Repository } from './repository.ts';
+import { namedFiles } from './named-files.ts';
+import { type Declaration, declarationsIn, type Repository } from './repository.ts';
 import {
   assignedValue,
   keyOfPath,
@@ -30,6 +31,10 @@ const minSecretLength = 8;
 /** Collects one release while a reader follows its references. */
 export class Reading {
   readonly repository: Repository;
+  /** The folder from which the cluster gets the release; null for what all sites have in common. */
+  readonly site: string | null;
+  /** The release's other sites, whose objects this one cannot refer to. */
+  otherSites: readonly string[] = [];
   values: JsonMap = {};
   skipsSchema = false;
   chartName: string | null = null;
@@ -49,9 +54,22 @@ export class Reading {
   readonly #problems: Problem[] = [];
   readonly #remarks = new Map<string, Remark>();
 
-  constructor(repository: Repository, unpackedChart: Repository | null) {
+  constructor(
+    repository: Repository,
+    unpackedChart: Repository | null,
+    site: string | null = null,
+  ) {
     this.repository = repository;
+    this.site = site;
     this.#unpackedChart = unpackedChart;
+  }
+
+  get inputs(): readonly string[] {
+    return [...this.#inputs];
+  }
+
+  get remarks(): readonly Remark[] {
+    return [...this.#remarks.values()];
   }
 
   reads(...files: readonly string[]): void {
@@ -62,16 +80,25 @@ export class Reading {
     this.#problems.push({ position, message, suppliedBy });
   }
 
-  remark(position: Position, words: string, kind?: RemarkKind): void {
+  remark(position: Position, words: string): void {
     const text = `${fileAndLine(position)}: ${this.#shown(words)}`;
-    this.#remarks.set(text, kind ? { kind, text } : text);
+    this.#remarks.set(text, text);
   }
 
-  notApplied(position: Position, what: string): void {
-    this.remark(
-      position,
+  /** A remark that the tested objects may differ from production's, because of these files. */
+  differs(position: Position, words: string, files: readonly string[]): void {
+    const text = `${fileAndLine(position)}: ${this.#shown(words)}`;
+    const shown = files.map((file) => this.repository.shown(file));
+    this.#remarks.set(text, { kind: 'not-applied', text, files: shown });
+  }
+
+  /** The remark carries the files that the field is written in, and all that the field names. */
+  notApplied(owner: Declaration, field: YamlPath, what: string): void {
+    const named = namedFiles(this.repository, owner.file, fieldAt(owner.value, field));
+    this.differs(
+      owner.at(field),
       `${what} is not applied, so the tested objects may differ from yours`,
-      'not-applied',
+      [owner.file, ...(owner.patchedBy ?? []), ...named],
     );
   }
 
@@ -272,6 +299,7 @@ export class Reading {
       ...rest,
       line: position.line,
       isOneOfSeveral: false,
+      site: this.site,
       releaseName: isName ? name : null,
       namespace: isNamespace ? namespace : null,
       chartName: this.chartName,
@@ -289,7 +317,7 @@ export class Reading {
       needsChartFiles: this.#needsChartFiles,
       inputs: [...new Set([release.file, ...this.#inputs])],
       problems: this.#problems.map((one) => ({ ...one, message: this.#shown(one.message) })),
-      remarks: [...this.#remarks.values()],
+      remarks: this.remarks,
     };
   }
 

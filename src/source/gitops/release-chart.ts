@@ -82,6 +82,6 @@ export async function withChartFiles(
     if (exitCode !== 0) throw new UsageError(`chart ${release.chartName}: tar cannot unpack it`);
   }
   const files = new Repository(typeof content === 'string' ? content : folder.path);
-  const again = releasesIn(repository, release.file, files);
+  const again = releasesIn(repository, release.file, files, release.site);
   return again.find(({ line, name }) => line === release.line && name === release.name) ?? release;
 }

@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
+import { posix } from 'node:path';
 import { checkValues, isPasswordKey } from '../../kube/helm/chart-values.ts';
 import { chartOriginOf, rememberChartOrigin } from '../../kube/manifest-source.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asMap, fieldAt, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { remarkTexts } from '../../model/remark.ts';
+import { type Remark, remarkTexts } from '../../model/remark.ts';
 import { firstFew } from '../../model/text/quantity.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
@@ -16,6 +17,7 @@ import {
   fileAndLine,
   markerPattern,
   type Problem,
+  settingFiles,
   unknownsIn,
 } from './declared-release.ts';
 import { fetchChartOf, sourceOf, withChartFiles } from './release-chart.ts';
@@ -29,6 +31,7 @@ import {
 import { keyOfPath, mapTexts, pathOfKey } from './values.ts';
 
 export interface ReleaseOptions {
+  readonly site?: string | undefined;
   readonly runHelmfile?: boolean | undefined;
   readonly helmfileEnvironment?: string | undefined;
   /** Whether the release's own namespace takes the place of the given one. */
@@ -62,8 +65,8 @@ export async function renderRelease(
     signal: given.signal ?? new AbortController().signal,
   };
   await checkValues(chart);
-  const { runHelmfile, helmfileEnvironment } = options;
-  const chosen = await chooseRelease({ ...chart, runHelmfile, helmfileEnvironment }, search);
+  const { site, runHelmfile, helmfileEnvironment } = options;
+  const chosen = await chooseRelease({ ...chart, site, runHelmfile, helmfileEnvironment }, search);
   refuseProblems(chosen.release, chart, options);
   const source = await sourceOf(chosen, chart);
   const helm = await findOnPath('helm', search.env);
@@ -102,7 +105,8 @@ export async function renderRelease(
     return rendered;
   };
   const { values, passwordKeys } = withPasswords(release, isOverridden, options);
-  const gaps = gapsIn(values, release.unknowns).filter(({ path }) => !isOverridden(path));
+  const allGaps = gapsIn(values, release.unknowns);
+  const gaps = allGaps.filter(({ path }) => !isOverridden(path));
   const rendered = await render(await withoutGaps(values, gaps, render, options));
   const declaration = { file: chosen.repository.shown(release.file), line: release.line };
   for (const object of rendered.objects) {
@@ -119,13 +123,21 @@ export async function renderRelease(
   }
   const place = `${declaration.file}:${declaration.line}`;
   const kept = options.keep?.(rendered.objects) ?? rendered.objects;
+  const files = settingFiles(release).map((file) => chosen.repository.shown(file));
+  const replaced = (text: string): Remark => ({ kind: 'replaced', text, files });
+  const supplied = allGaps.filter((gap) => !gaps.includes(gap)).map(({ key }) => key);
+  const isOwnFolder = [null, posix.dirname(release.file)].includes(release.site);
+  const forSite = isOwnFolder ? '' : `, for the site ${release.site}`;
   const remarks = [
-    `${place}: read as ${release.kind === 'Helmfile' ? 'Helmfile release' : release.kind} ${release.name}`,
+    `${place}: read as ${release.kind === 'Helmfile' ? 'Helmfile release' : release.kind} ${release.name}${forSite}`,
     ...release.remarks,
-    ...release.problems.map(
-      (one) =>
-        `${fileAndLine(one.position)}: ${one.message}; ${flagOf(one, options)} takes its place`,
-    ),
+    ...release.problems.map((one) => {
+      const text = `${fileAndLine(one.position)}: ${one.message}; ${flagOf(one, options)} takes its place`;
+      return one.suppliedBy === 'repo' ? text : replaced(text);
+    }),
+    ...(supplied.length > 0
+      ? [replaced(`${place}: the plan supplies ${listed(supplied)}, which only production knows`)]
+      : []),
     ...(release.releaseName === null || name === release.releaseName
       ? []
       : [`${place}: release ${release.releaseName} is tested under the name ${name}`]),

@@ -12,6 +12,8 @@ export interface Declaration {
   /** From the root of the repository. */
   readonly file: string;
   readonly value: JsonMap;
+  /** The files with the patches that `value` includes. */
+  readonly patchedBy?: readonly string[];
   at(path: YamlPath, textLine?: number): Position;
 }
 

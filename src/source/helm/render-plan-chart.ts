@@ -32,6 +32,8 @@ export async function renderPlanChart(
     return selectRedis([...(beside ?? []), ...objects], choice).kept;
   };
   const options = {
+    // A step's release may come from another folder of the cluster.
+    site: isNext || chart.path === setup.chart ? setup.site : undefined,
     runHelmfile: setup.runHelmfile,
     helmfileEnvironment: setup.helmfileEnvironment,
     // On a cluster that others share, the run keeps its own namespace.

@@ -31,10 +31,10 @@ test('a release that every overlay patches is listed only with those patches', a
 
 test('a release that one overlay deploys unchanged stays listed', async () => {
   const files = { ...patchedEverywhere, 'eu/kustomization.yaml': 'resources: [../base]' };
-  expect((await search(files)).sources).toContainEqual({ chart: 'base/release.yaml' });
+  expect((await search(files)).sources).toContainEqual({ chart: 'base/release.yaml', site: 'eu' });
 });
 
-test('a patch with a placeholder name gets a plan where its base lacks it, and a warning says so', async () => {
+test('a patch with a placeholder name is planned as its base, for each site', async () => {
   const files = {
     ...base,
     'production/kustomization.yaml':
@@ -46,11 +46,8 @@ test('a patch with a placeholder name gets a plan where its base lacks it, and a
     ...files,
     'eu/kustomization.yaml': 'resources: [../base]',
   }).written('--all');
-  expect(setup.chart).toBe('production/patch.yaml');
-  expect(plans.map(({ notes }) => /this patch .* is not applied/.test(`${notes}`))).toEqual([
-    false,
-    true,
-  ]);
+  expect(setup).toMatchObject({ chart: 'base/release.yaml', site: 'production' });
+  expect(plans.map(({ notes }) => /not applied/.test(`${notes}`))).toEqual([false, false]);
 });
 
 test('examples do not replace the release that they patch', async () => {

@@ -4,10 +4,13 @@ import { asList, asMap, asText, type JsonMap } from '../../../model/json-value.t
 import type { YamlPath } from '../../../model/yaml/document.ts';
 import type { Reading } from '../reading.ts';
 import type { Declaration } from '../repository.ts';
+import { deployed, routesOf } from './deployed.ts';
 import { chooseAmong, type Reference } from './references.ts';
 import { Substitution } from './variables.ts';
 
 const sourceGroup = 'source.toolkit.fluxcd.io';
+/** The parts of a source that say which chart it is. */
+const locating = /^(\/spec)?$|^\/spec\/(url|ref|chart|version|sourceRef|valuesFile)/;
 
 type From = Omit<Reference, 'kind' | 'name'>;
 
@@ -56,14 +59,16 @@ function findSource(reading: Reading, reference: JsonMap, from: From) {
   const [kind, name] = [String(reference.kind ?? 'HelmRepository'), String(reference.name)];
   const namespace = asText(reference.namespace) ?? from.namespace;
   const all = repository.byName(kind, sourceGroup).get(name) ?? [];
-  const found = chooseAmong(repository, all, { ...from, kind, name, namespace });
+  const found = chooseAmong(reading, all, { ...from, kind, name, namespace });
   if ('why' in found) return found;
   reading.reads(found.file);
   const isBeside = posix.dirname(found.file) === posix.dirname(from.file);
   const substitution = isBeside
     ? new Substitution(reading, from.routes)
     : Substitution.of(reading, found);
-  return { ...found, value: substitution.object(found) };
+  const routes = isBeside ? from.routes : routesOf(reading, found.file);
+  const built = deployed(reading, found, routes, locating);
+  return { ...found, value: substitution.object(built) };
 }
 
 function readChartSpec(

@@ -8,16 +8,16 @@ import type { Reading } from '../reading.ts';
 import { type Declaration, isKind, nameOf, type Repository } from '../repository.ts';
 import { withValue } from '../values.ts';
 import { readChart } from './chart.ts';
-import { Layout, namespaceOn, type Route } from './layout.ts';
+import { deployed, withBuiltApplier } from './deployed.ts';
+import { Layout, namespaceOn } from './layout.ts';
 import { basesOf, helmReleaseGroup, type RoutedRelease } from './patch-bases.ts';
-import { type Patch, patched, patchesOf } from './patches.ts';
 import { findData, type Reference } from './references.ts';
 import { isSwitchedOff, Substitution } from './variables.ts';
 
 const maxReleaseNameLength = 53;
-/** The parts of a HelmRelease that decide which objects it makes. */
+/** The parts of a HelmRelease that decide which objects it makes, and how. */
 const rendering =
-  /^(\/spec)?$|^\/spec\/(chart|values|postRenderers|commonMetadata|releaseName|targetNamespace)/;
+  /^(\/spec)?$|^\/spec\/(chart|values|postRenderers|commonMetadata|releaseName|targetNamespace|timeout|install|upgrade)/;
 /** Its settings that change what Helm deploys, and that we do not pass on. */
 const unappliedFields = [
   'postRenderers',
@@ -27,8 +27,6 @@ const unappliedFields = [
   'upgrade.preserveValues',
   'upgrade.force',
 ];
-/** Its settings that decide when hooks start and how long they may take. */
-const timingFields = ['timeout', 'disableWait', 'disableWaitForJobs'];
 
 export function isHelmRelease(declaration: Declaration): boolean {
   return isKind(declaration, 'HelmRelease', helmReleaseGroup);
@@ -38,10 +36,11 @@ export function isHelmRelease(declaration: Declaration): boolean {
 export function readHelmReleases(
   repository: Repository,
   given: Declaration,
+  site: string | null,
   reading: () => Reading,
 ): DeclaredRelease[] {
-  const bases = basesOf(repository, given);
-  const own = { base: given, routes: Layout.of(repository).routesOf(given.file) };
+  const bases = basesOf(repository, given, site);
+  const own = { base: given, routes: Layout.of(repository).routesOf(given.file, site) };
   return (bases.length > 0 ? bases : [own]).map((one) => readHelmRelease(reading(), given, one));
 }
 
@@ -51,8 +50,10 @@ function readHelmRelease(
   routed: RoutedRelease,
 ): DeclaredRelease {
   const { base, routes } = routed;
-  const { declaration, ...role } = withPatches(reading, given, routed);
-  const [route = { overlays: [], applier: null }] = routes;
+  const sites = Layout.of(reading.repository).sitesOf(base.file);
+  reading.otherSites = sites.filter((one) => one !== reading.site);
+  const declaration = withPatches(reading, given, routed);
+  const route = withBuiltApplier(reading, routes[0] ?? { overlays: [], applier: null });
   for (const { overlays, applier } of routes) {
     reading.reads(...[...overlays, applier ?? []].flat().map(({ file }) => file));
   }
@@ -69,7 +70,7 @@ function readHelmRelease(
     const path = field.split('.');
     const value = fieldAt(spec, path);
     if (!value || (Array.isArray(value) && value.length === 0)) continue;
-    reading.notApplied(declaration.at(['spec', ...path]), field);
+    reading.notApplied(declaration, ['spec', ...path], field);
   }
   const name = nameOf({ value: object });
   const target = asText(spec.targetNamespace) || null;
@@ -82,7 +83,8 @@ function readHelmRelease(
     namespace: target ?? namespace,
   });
   const actions = { install: actionOf(spec, spec.install), upgrade: actionOf(spec, spec.upgrade) };
-  return { ...release, ...role, actions };
+  const isNamed = nameOf(given) === nameOf(base);
+  return { ...release, actions, ...(given !== base && { base: { file: base.file, isNamed } }) };
 }
 
 function actionOf(spec: JsonMap, action: unknown): ReleaseAction {
@@ -92,12 +94,6 @@ function actionOf(spec: JsonMap, action: unknown): ReleaseAction {
     waits: disableWait !== true,
     waitsForJobs: disableWaitForJobs !== true,
   };
-}
-
-function setsTiming(spec: JsonMap): boolean {
-  return [spec, spec.install, spec.upgrade].some((part) =>
-    timingFields.some((field) => field in asMap(part)),
-  );
 }
 
 /** Values may have reached production by an installation or by an upgrade. */
@@ -115,74 +111,20 @@ function withPatches(
   reading: Reading,
   given: Declaration,
   { base, routes }: RoutedRelease,
-): {
-  readonly declaration: Declaration;
-  readonly isOnlyBase: boolean;
-  readonly repeatsBase: boolean;
-} {
-  const { repository } = reading;
-  const layout = Layout.of(repository);
-  const patchesOn = (route: Route, one: Declaration) =>
-    patchesOf(repository, route, one).filter(
-      ({ paths, merge }) =>
-        paths.some((path) => rendering.test(path)) ||
-        schemaSwitches(merge?.spec).length > 0 ||
-        setsTiming(asMap(merge?.spec)),
-    );
-  /** The releases that `--chart` finds in a patch's file. */
-  const releasesOf = ({ file, merge }: Patch) =>
-    file !== null && merge !== null && isHelmRelease({ ...base, value: merge })
-      ? basesOf(repository, { file, value: merge }).map((one) => one.base)
-      : [];
-  let { value } = base;
-  const perRoute = routes.map((route) => patchesOn(route, base));
-  const isShared = (position: unknown) =>
-    perRoute.every((all) =>
-      all.some((one) => JSON.stringify(one.position) === JSON.stringify(position)),
-    );
-  for (const [index, patches] of perRoute.entries()) {
-    for (const patch of patches) {
-      const { position, file, merge } = patch;
-      if (file !== null) reading.reads(file);
-      if (merge !== null && isShared(position)) {
-        if (index === 0) value = patched(value, { spec: merge.spec ?? {} });
-        continue;
-      }
-      reading.notApplied(position, `this patch of HelmRelease ${nameOf(base)}`);
-      const releases = releasesOf(patch);
-      if (file === null || !releases.includes(base)) continue;
-      const isAlone =
-        releases.length === 1 && repository.declarations(file).filter(isHelmRelease).length === 1;
-      const choice = isAlone ? '' : ` --release-name ${nameOf(base)}`;
-      reading.remark(
-        position,
-        `--chart ${repository.shown(file)}${choice} tests the release with that patch`,
-      );
-    }
-  }
-  for (const owner of routes.flatMap(({ overlays }) => overlays)) {
-    for (const field of ['replacements', 'transformers', 'namePrefix', 'nameSuffix']) {
-      if (owner.value[field]) reading.notApplied(owner.at([field]), `kustomize's ${field}`);
-    }
-  }
-  for (const { applier } of routes) {
-    for (const field of ['components', 'namePrefix', 'nameSuffix']) {
-      if (applier && asMap(applier.value.spec)[field]) {
-        reading.notApplied(applier.at(['spec', field]), `spec.${field} of the Flux Kustomization`);
-      }
+): Declaration {
+  const built = deployed(reading, base, routes, rendering);
+  for (const { overlays, applier } of routes.map((route) => withBuiltApplier(reading, route))) {
+    for (const field of ['namePrefix', 'nameSuffix']) {
+      for (const owner of overlays.filter(({ value }) => value[field]))
+        reading.notApplied(owner, [field], `kustomize's ${field}`);
+      if (applier && asMap(applier.value.spec)[field])
+        reading.notApplied(applier, ['spec', field], `spec.${field} of the Flux Kustomization`);
     }
   }
   reading.reads(base.file);
   const at: Declaration['at'] = (path) =>
     (fieldAt(given.value, path) === undefined ? base : given).at(path);
-  const standsForBase = (patch: Patch) =>
-    !isShared(patch.position) && releasesOf(patch).includes(base);
-  const isOnlyBase = perRoute.every((patches) => patches.some(standsForBase));
-  const repeatsBase =
-    nameOf(given) !== nameOf(base) &&
-    (routes.length === layout.routesOf(base.file).length ||
-      !perRoute.flat().some(({ merge }) => merge === given.value));
-  return { declaration: { file: base.file, value, at }, isOnlyBase, repeatsBase };
+  return { ...built, at };
 }
 
 /** `valuesFrom` in its order, then `values`. An entry with a `targetPath` overrides `values` too. */

@@ -14,7 +14,7 @@ export interface Route {
 }
 
 /** Overlays that include each other's folders could make very many. */
-const maxRoutes = 64;
+const maxRoutes = 512;
 
 const layouts = new WeakMap<Repository, Layout>();
 
@@ -27,6 +27,7 @@ export class Layout {
   readonly #patching = new Map<string, Declaration[]>();
   readonly #applying = new Map<string, Declaration[]>();
   readonly #routes = new Map<string, readonly Route[]>();
+  readonly #sites = new Map<Declaration, readonly string[]>();
 
   static of(repository: Repository): Layout {
     const layout = layouts.get(repository) ?? new Layout(repository);
@@ -55,16 +56,36 @@ export class Layout {
     }
     const appliers = repository.byName('Kustomization', fluxKustomizationGroup);
     const all = [...appliers.values()].flat().map((applier) => {
-      const { path, sourceRef } = asMap(applier.value.spec);
-      const folder = repository.fromRoot(asText(path) ?? '.', applier.file);
-      return { applier, folder, source: asMap(sourceRef).name };
+      const source = asMap(asMap(applier.value.spec).sourceRef).name;
+      return { applier, folder: this.folderOf(applier), source };
     });
     // Every repository has a root, so there only the source tells whether it is this one.
     const ours = all.filter(({ folder }) => folder && folder !== '.' && repository.has(folder));
     const sources = new Set<unknown>(['flux-system', ...ours.map(({ source }) => source)]);
     for (const { applier, folder, source } of all) {
-      if (folder !== '.' || sources.has(source)) add(this.#applying, folder, applier);
+      if (folder === '.' && !sources.has(source)) continue;
+      for (const path of [folder, ...this.#componentFolders(applier)])
+        add(this.#applying, path, applier);
     }
+  }
+
+  /** The folder that a Flux Kustomization applies. */
+  folderOf({ file, value }: Declaration): string | null {
+    return this.#repository.fromRoot(asText(asMap(value.spec).path) ?? '.', file);
+  }
+
+  /** The components of a kustomization or a Flux Kustomization; null for one that is not here. */
+  componentsOf(owner: Declaration): (Declaration | null)[] {
+    return this.#componentFolders(owner).map((folder) => this.#overlayIn.get(folder ?? '') ?? null);
+  }
+
+  #componentFolders(owner: Declaration): (string | null)[] {
+    const { components, spec } = owner.value;
+    if (spec === undefined) return asList(components).map((entry) => this.pathIn(owner, entry));
+    return asList(asMap(spec).components).map((entry) => {
+      const folder = this.folderOf(owner);
+      return folder && this.#repository.inside(folder, String(entry));
+    });
   }
 
   /** The file or folder that an entry of a kustomization names. */
@@ -78,16 +99,48 @@ export class Layout {
     return this.#patching.get(file) ?? [];
   }
 
-  /** At least one. Those that end at a Flux Kustomization, if any does. */
-  routesOf(file: string): readonly Route[] {
-    let routes = this.#routes.get(file);
-    if (routes !== undefined) return routes;
+  /** At least one: those of the site if it has any, and of these the applied ones if any is. */
+  routesOf(file: string, site: string | null = null): readonly Route[] {
+    const all = this.#allRoutes(file);
+    const own = site === null ? [] : all.filter((one) => this.#sitesOn(file, one).includes(site));
+    const routes = own.length > 0 ? own : all;
+    const applied = routes.filter(({ applier }) => applier !== null);
+    return applied.length > 0 ? applied : routes;
+  }
+
+  /**
+   * The folders from which clusters get a file or use it as a patch. Each is a cluster's root, which
+   * Flux applies from itself, or a folder that nothing in the repository applies.
+   */
+  sitesOf(file: string): string[] {
+    const owners = this.patchedWith(file).map((one) => one.file);
+    const sites = (owners.length > 0 ? owners : [file]).flatMap((one) =>
+      this.#allRoutes(one).flatMap((route) => this.#sitesOn(one, route)),
+    );
+    return [...new Set(sites)].sort();
+  }
+
+  #sitesOn(file: string, { overlays, applier }: Route): readonly string[] {
+    if (applier === null) return [posix.dirname(overlays.at(-1)?.file ?? file)];
+    let sites = this.#sites.get(applier);
+    if (sites !== undefined) return sites;
+    sites = [this.folderOf(applier) ?? '.'];
+    // Kustomizations may apply each other, and the circle ends here.
+    this.#sites.set(applier, sites);
+    const above = this.#allRoutes(applier.file);
+    if (above.every((route) => route.applier !== applier))
+      sites = [...new Set(above.flatMap((route) => this.#sitesOn(applier.file, route)))];
+    this.#sites.set(applier, sites);
+    return sites;
+  }
+
+  #allRoutes(file: string): readonly Route[] {
+    const known = this.#routes.get(file);
+    if (known !== undefined) return known;
     const own = this.#overlayIn.get(posix.dirname(file));
-    const all: Route[] = [];
-    if (own?.file === file) this.#follow(posix.dirname(file), [own], all);
-    else this.#follow(file, [], all);
-    const applied = all.filter(({ applier }) => applier !== null);
-    routes = applied.length > 0 ? applied : all;
+    const routes: Route[] = [];
+    if (own?.file === file) this.#follow(posix.dirname(file), [own], routes);
+    else this.#follow(file, [], routes);
     this.#routes.set(file, routes);
     return routes;
   }

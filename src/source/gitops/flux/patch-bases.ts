@@ -11,7 +11,7 @@ export interface RoutedRelease {
   readonly routes: readonly Route[];
 }
 
-const known = new WeakMap<JsonMap, readonly RoutedRelease[]>();
+const known = new WeakMap<JsonMap, Map<string | null, readonly RoutedRelease[]>>();
 
 /**
  * The releases that a patch file stands for: the one of its name, or else those that its target
@@ -20,11 +20,12 @@ const known = new WeakMap<JsonMap, readonly RoutedRelease[]>();
 export function basesOf(
   repository: Repository,
   patch: Pick<Declaration, 'file' | 'value'>,
+  site: string | null,
 ): readonly RoutedRelease[] {
   const layout = Layout.of(repository);
   const owners = layout.patchedWith(patch.file);
   if (owners.length === 0) return [];
-  const cached = known.get(patch.value);
+  const cached = known.get(patch.value)?.get(site);
   if (cached) return cached;
   // A route does not list its components.
   const mayApply = ({ overlays }: Route) =>
@@ -33,7 +34,7 @@ export function basesOf(
     namesakes
       .flatMap((base) => {
         const routes = layout
-          .routesOf(base.file)
+          .routesOf(base.file, site)
           .filter(mayApply)
           .filter((route) =>
             patchesOf(repository, route, base).some(({ merge }) => merge === patch.value),
@@ -44,6 +45,6 @@ export function basesOf(
   const releases = repository.byName('HelmRelease', helmReleaseGroup);
   const named = firstPatched(releases.get(nameOf(patch)) ?? []);
   const bases = named.length > 0 ? named : [...releases.values()].flatMap(firstPatched);
-  known.set(patch.value, bases);
+  known.set(patch.value, (known.get(patch.value) ?? new Map()).set(site, bases));
   return bases;
 }

@@ -4,8 +4,8 @@ import { fileAndLine } from '../declared-release.ts';
 import type { Reading } from '../reading.ts';
 import { type Declaration, nameOf } from '../repository.ts';
 import { mapTexts } from '../values.ts';
-import { Layout, namespaceOn, type Route } from './layout.ts';
-import { patched, patchesOf } from './patches.ts';
+import { routesOf, withBuiltApplier } from './deployed.ts';
+import { namespaceOn, type Route } from './layout.ts';
 import { findData } from './references.ts';
 import { retyped, substitute } from './substitute.ts';
 
@@ -39,7 +39,7 @@ export class Substitution {
   }
 
   static of(reading: Reading, { file }: Declaration, depth = 0): Substitution {
-    return new Substitution(reading, Layout.of(reading.repository).routesOf(file), depth);
+    return new Substitution(reading, routesOf(reading, file), depth);
   }
 
   /** The object as the cluster gets it. */
@@ -101,13 +101,12 @@ export class Substitution {
         incomplete ?? 'Flux refuses that since kustomize-controller 1.9 (before, it was empty)';
       return reading.unknown(at, `${shown} is not set, and ${why}`, name);
     }
-    if (incomplete) reading.remark(at, `${shown} has its default, because ${incomplete}`);
+    if (incomplete) reading.differs(at, `${shown} has its default, because ${incomplete}`, []);
     return null;
   }
 
   #variablesOn({ applier }: Route): Variables {
     const reading = this.#reading;
-    const { repository } = reading;
     const values = new Map<string, Variable>();
     if (applier === null || this.#depth > maxDepth) {
       return {
@@ -116,21 +115,13 @@ export class Substitution {
         incomplete: 'no Flux Kustomization of the repository applies this file',
       };
     }
-    // Repositories often give all their Kustomizations the same variables by a patch from above.
-    const routes = Layout.of(repository).routesOf(applier.file);
+    const routes = routesOf(reading, applier.file);
     const above = routes.filter((route) => route.applier !== applier);
     const [route = { overlays: [], applier: null }] = [...above, ...routes];
-    let postBuild = asMap(asMap(applier.value.spec).postBuild);
+    const built = withBuiltApplier(reading, { overlays: [], applier }).applier;
+    const postBuild = asMap(asMap(built?.value.spec).postBuild);
     let incomplete: string | null = null;
-    for (const { merge, paths, position, file } of patchesOf(repository, route, applier)) {
-      if (!paths.some((path) => path.startsWith('/spec/postBuild'))) continue;
-      reading.reads(
-        file ?? route.applier?.file ?? applier.file,
-        ...route.overlays.map((one) => one.file),
-      );
-      if (merge) postBuild = patched(postBuild, asMap(asMap(merge.spec).postBuild));
-      else incomplete = `the patch at ${fileAndLine(position)} is not applied`;
-    }
+    reading.reads(applier.file);
     const own = { ...applier, value: { metadata: applier.value.metadata, spec: { postBuild } } };
     const outer = new Substitution(
       reading,

@@ -202,6 +202,7 @@ test('a post-renderer is named as not applied', async () => {
   expect((await releaseOf(files)).remarks).toEqual([
     {
       kind: 'not-applied',
+      files: [expect.stringMatching(/release.yaml$/)],
       text: expect.stringMatching(/release.yaml:\d+: postRenderers is not applied/),
     },
   ]);
@@ -290,7 +291,7 @@ describe("a patch's target", () => {
   test.each(['[[:alpha:]]+', '(?i)STORE'])(
     '%s cannot be evaluated, and a remark says so',
     async (name) => {
-      expect((await patchedBy({ name })).remarks).toEqual([
+      expect((await patchedBy({ name })).remarks).toMatchObject([
         { kind: 'not-applied', text: expect.stringContaining('is not applied') },
       ]);
     },
@@ -328,5 +329,5 @@ test('a patch with a placeholder name is each release that its target selects', 
   expect(patched).toMatchObject(
     ['store', 'queue'].map((name) => ({ name, values: { site: 'us' } })),
   );
-  expect(base?.remarks.join()).toContain('us/patch.yaml --release-name store tests');
+  expect(remarkTexts(base?.remarks ?? []).join()).toContain('--site us tests');
 });
