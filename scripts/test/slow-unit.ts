@@ -17,6 +17,7 @@ export const slowUnit: string[] = [
   'change/git-base',
   'change/renames',
   'change/render',
+  'change/unapplied',
   'checker/applications/connections',
   'checker/applications/event-lines/final-states',
   'checker/applications/event-lines/jobs-done',

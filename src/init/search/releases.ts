@@ -33,19 +33,9 @@ export function findRedisReleases(
     repository.files.filter((file) => sourceFile.test(file)),
   );
   const offers = releases.flatMap((release) => offersOf(repository, release));
-  // A site gets one release, which its base's file and each of its patches stand for. A patch under
-  // the release's name is where the site's values are, so it comes first.
-  const rank = ({ base }: Release) => (base === undefined ? 1 : base.isNamed ? 0 : 2);
-  const identity = ({ base, file, name, namespace, site }: Release) =>
-    JSON.stringify([base?.file ?? file, name, namespace, site]);
-  const preferred = new Map(
-    offers
-      .map(({ release }) => release)
-      .sort((a, b) => rank(b) - rank(a))
-      .map((one) => [identity(one), one]),
-  );
-  const isPreferred = (one: Release) => preferred.get(identity(one)) === one;
-  const found = offers.flatMap(({ release, site, isAside }): FoundSetup[] => {
+  const preferred = preferredAmong(offers.map(({ release }) => release));
+  const isPreferred = (one: Release) => preferred.has(one);
+  const found = offers.flatMap(({ release, site, isAside, standsAlone }): FoundSetup[] => {
     if (release.name === null) return templatedReleases(repository, release.file);
     const redis = redisOf(release, charts);
     if (redis === null) return [];
@@ -58,7 +48,7 @@ export function findRedisReleases(
         inputs: [...new Set([file, ...inputs, ...local])],
         description: `${kind} ${name}: ${redis}`,
         stageHints: [name, ...inputs],
-        isPart: !isPreferred(release) || isAside,
+        isPart: isAside || (!isPreferred(release) && !standsAlone),
         warnings: notAppliedWarnings(release.remarks),
         besideFiles: besideFilesOf(repository, charts, release),
         isBundled: !redisChart.test(release.chartName ?? ''),
@@ -66,7 +56,7 @@ export function findRedisReleases(
         ...(site && { site }),
         ...(chart !== null &&
           release.problems.length === 0 && {
-            fingerprint: canonicalJson([name, chart, values, site ?? null]),
+            fingerprint: canonicalJson([name, release.releaseName, chart, values, site]),
           }),
       },
     ];
@@ -79,6 +69,25 @@ export function findRedisReleases(
   };
 }
 
+/**
+ * One release for each deployment, which its base's file and each of its patches stand for. The most
+ * specific comes first, and then a patch under the release's name, which has the site's values.
+ */
+function preferredAmong(releases: readonly Release[]): Set<Release> {
+  const rank = ({ isNamedPatch }: Release) =>
+    isNamedPatch === undefined ? 1 : isNamedPatch ? 0 : 2;
+  const count = ({ deployments = [] }: Release) => deployments.length;
+  const covered = new Set<string>();
+  const preferred = new Set<Release>();
+  for (const one of releases.toSorted((a, b) => count(a) - count(b) || rank(a) - rank(b))) {
+    const { deployments = [] } = one;
+    if (deployments.length === 0 || deployments.some((key) => !covered.has(key)))
+      preferred.add(one);
+    for (const key of deployments) covered.add(key);
+  }
+  return preferred;
+}
+
 /** One offer for each site, unless all get the same. An example or a test cannot replace its base. */
 function offersOf(repository: Repository, release: Release) {
   const own = stageOf(repository, release.file);
@@ -88,9 +97,10 @@ function offersOf(repository: Repository, release: Release) {
       release: one,
       site: one.site,
       isAside: stage !== own && !countsFor(stage, 'unmarked'),
+      standsAlone: false,
     };
   });
-  const whole = { release, site: null, isAside: false };
+  const whole = { release, site: null, isAside: false, standsAlone: sites.length > 0 };
   return sites.every(({ isAside }) => isAside) ? [whole, ...sites] : sites;
 }
 

@@ -85,7 +85,8 @@ export function deployersRemarks(
     const own = Repository.around(path);
     const repository = repositories.get(own.root) ?? own;
     repositories.set(own.root, repository);
-    const given = repository.inside('.', resolve(path));
+    // A glob stands for its folder.
+    const given = repository.inside('.', resolve(path.replace(/[^/]*([*?[{]|!\().*/, '')));
     if (given === null || !repository.has(given)) return [];
     const kustomization = kustomizationNames.map((name) => posix.join(given, name));
     const file = kustomization.find((one) => repository.has(one)) ?? given;

@@ -18,8 +18,10 @@ export interface DeclaredRelease {
   readonly site: string | null;
   /** How each of its sites gets it, if it is read for none and they differ from that. */
   readonly sites?: readonly DeclaredRelease[];
-  /** Only if its file is a patch: the patched release's file, and whether the patch has its name. */
-  readonly base?: { readonly file: string; readonly isNamed: boolean };
+  /** Only if its file is a patch: whether that has the release's name, or a placeholder. */
+  readonly isNamedPatch?: boolean;
+  /** Only of a HelmRelease: a key for each way into a site, which its base and its patches share. */
+  readonly deployments?: readonly string[];
   /** The name that Helm gets. */
   readonly releaseName: string | null;
   readonly namespace: string | null;

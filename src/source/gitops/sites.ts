@@ -46,6 +46,6 @@ export function withSites(
 }
 
 function essenceOf(release: DeclaredRelease): string {
-  const { site, inputs, valuesFiles, integers, remarks, ...rest } = release;
+  const { site, deployments, inputs, valuesFiles, integers, remarks, ...rest } = release;
   return canonicalJson([rest, remarksOfKind(remarks, 'not-applied')]);
 }

@@ -32,11 +32,13 @@ export function deployed(
   const { repository } = reading;
   const what = `${object.value.kind} ${nameOf(object)}`;
   const built = routes.map((route) => withBuiltApplier(reading, route));
-  const perRoute = built.map((route) =>
-    patchesOf(repository, route, object).filter(({ paths }) =>
-      paths.some((one) => matters.test(one)),
-    ),
-  );
+  const aimedAt = (one: Declaration) =>
+    built.map((route) =>
+      patchesOf(repository, route, one).filter(({ paths }) =>
+        paths.some((path) => matters.test(path)),
+      ),
+    );
+  const perRoute = aimedAt(object);
   const isSame = (a: Patch, b: Patch) => a.owner === b.owner && `${a.field}` === `${b.field}`;
   let { value } = object;
   const patchedBy: string[] = [];
@@ -52,6 +54,13 @@ export function deployed(
       else patchedBy.push(...files);
       value = after ?? value;
     }
+  }
+  // A patch may aim at the name or namespace that an earlier one has set.
+  const identity = (one: JsonMap) => `${nameOf({ value: one })} ${asMap(one.metadata).namespace}`;
+  const later = identity(value) === identity(object.value) ? [] : aimedAt({ ...object, value });
+  for (const patch of later.flat()) {
+    if (!perRoute.flat().some((one) => isSame(one, patch)))
+      reading.notApplied(patch.owner, patch.field, `this patch of ${what}`);
   }
   for (const route of built) noteTransformers(reading, route, object);
   return { ...object, value, patchedBy };

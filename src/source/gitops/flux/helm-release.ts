@@ -17,7 +17,7 @@ import { isSwitchedOff, Substitution } from './variables.ts';
 const maxReleaseNameLength = 53;
 /** The parts of a HelmRelease that decide which objects it makes, and how. */
 const rendering =
-  /^(\/spec)?$|^\/spec\/(chart|values|postRenderers|commonMetadata|releaseName|targetNamespace|timeout|install|upgrade)/;
+  /^(\/spec|\/metadata\/name(space)?)?$|^\/spec\/(chart|values|postRenderers|commonMetadata|releaseName|targetNamespace|timeout|install|upgrade)/;
 /** Its settings that change what Helm deploys, and that we do not pass on. */
 const unappliedFields = [
   'postRenderers',
@@ -50,8 +50,8 @@ function readHelmRelease(
   routed: RoutedRelease,
 ): DeclaredRelease {
   const { base, routes } = routed;
-  const sites = Layout.of(reading.repository).sitesOf(base.file);
-  reading.otherSites = sites.filter((one) => one !== reading.site);
+  const layout = Layout.of(reading.repository);
+  reading.otherSites = layout.sitesOf(base.file).filter((one) => one !== reading.site);
   const declaration = withPatches(reading, given, routed);
   const route = withBuiltApplier(reading, routes[0] ?? { overlays: [], applier: null });
   for (const { overlays, applier } of routes) {
@@ -83,8 +83,13 @@ function readHelmRelease(
     namespace: target ?? namespace,
   });
   const actions = { install: actionOf(spec, spec.install), upgrade: actionOf(spec, spec.upgrade) };
-  const isNamed = nameOf(given) === nameOf(base);
-  return { ...release, actions, ...(given !== base && { base: { file: base.file, isNamed } }) };
+  const ownSites = reading.site === null ? layout.sitesOf(given.file) : [reading.site];
+  const deployments = routes.flatMap(({ overlays, applier }) => {
+    const way = [base, ...overlays, applier ?? []].flat().map((one) => [one.file, one.at([]).line]);
+    return ownSites.map((site) => JSON.stringify([site, way]));
+  });
+  const role = given !== base && { isNamedPatch: nameOf(given) === nameOf(base) };
+  return { ...release, ...role, actions, deployments };
 }
 
 function actionOf(spec: JsonMap, action: unknown): ReleaseAction {

@@ -3,7 +3,6 @@ import { asList, asMap, asText, isMap, type JsonMap } from '../../../model/json-
 import { parseYaml, type YamlPath } from '../../../model/yaml/document.ts';
 import { goPattern } from '../../go-pattern.ts';
 import { type Declaration, nameOf, type Repository } from '../repository.ts';
-import { leavesOf } from '../values.ts';
 import { Layout, type Route } from './layout.ts';
 
 export interface Patch {
@@ -112,14 +111,20 @@ export function patchesOf(repository: Repository, route: Route, object: Declarat
             ...place,
             file,
             merge: isAimed ? merge : null,
-            paths: merge.$patch
-              ? ['']
-              : leavesOf(merge)
-                  .map(([path]) => `/${path.join('/')}`)
-                  .concat(Object.keys(asMap(merge.spec)).map((key) => `/spec/${key}`)),
+            paths: pathsOf(merge),
           }));
       });
     }),
+  );
+}
+
+/** The first two levels of a merge patch. Its metadata only finds the object. */
+function pathsOf({ metadata, ...rest }: JsonMap): string[] {
+  if (rest.$patch) return [''];
+  return Object.entries(rest).flatMap(([field, inner]) =>
+    isMap(inner) && !inner.$patch
+      ? Object.keys(inner).map((key) => `/${field}/${key}`)
+      : `/${field}`,
   );
 }
 
