@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { posix } from 'node:path';
 import { checkValues, isPasswordKey } from '../../kube/helm/chart-values.ts';
 import { chartOriginOf, rememberChartOrigin } from '../../kube/manifest-source.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -21,6 +20,7 @@ import {
   unknownsIn,
 } from './declared-release.ts';
 import { fetchChartOf, sourceOf, withChartFiles } from './release-chart.ts';
+import { foldersAbove } from './repository.ts';
 import {
   fillUnknownValues,
   gapsIn,
@@ -126,7 +126,7 @@ export async function renderRelease(
   const files = settingFiles(release).map((file) => chosen.repository.shown(file));
   const replaced = (text: string): Remark => ({ kind: 'replaced', text, files });
   const supplied = allGaps.filter((gap) => !gaps.includes(gap)).map(({ key }) => key);
-  const isOwnFolder = [null, posix.dirname(release.file)].includes(release.site);
+  const isOwnFolder = [null, ...foldersAbove(release.file)].includes(release.site);
   const forSite = isOwnFolder ? '' : `, for the site ${release.site}`;
   const remarks = [
     `${place}: read as ${release.kind === 'Helmfile' ? 'Helmfile release' : release.kind} ${release.name}${forSite}`,
