@@ -150,6 +150,7 @@ const initSourceNames = [
   'values',
   'set',
   'release-name',
+  'site',
   'run-helmfile',
   'run-render',
   'helmfile-environment',

@@ -40,6 +40,7 @@ export const sourceFieldIds = [
   'setString',
   'setFile',
   'releaseName',
+  'site',
   'runHelmfile',
   'helmfileEnvironment',
   'onlyRedis',

@@ -1,6 +1,5 @@
 /** Remedies that set directives. */
 
-import { replicasOf } from '../model/kube/workload.ts';
 import {
   fittingTimeoutMs,
   hasSpareReplica,
@@ -11,6 +10,7 @@ import { redisConf, type Snippet, sentinelConf } from '../model/verdict/fix.ts';
 import { directiveName, directives, missingLines, ownValue } from './directives.ts';
 import { podsOf } from './forms.ts';
 import { nothingToChange, type OwnSetup, type Remedy, type RemedyName, remedy } from './remedy.ts';
+import { replicasOf } from './workload.ts';
 
 /** For directives that have one right value. */
 export function settingRemedy(name: RemedyName, ...lines: readonly string[]): Remedy {

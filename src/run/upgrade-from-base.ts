@@ -61,6 +61,7 @@ const sharedIds = [
   'setFile',
   'releaseName',
   'namespace',
+  'site',
   'helmfileEnvironment',
   'images',
 ] as const;

@@ -1,9 +1,8 @@
 import { InfrastructureError, UnfitTargetError } from '../../model/errors.ts';
 import { type FaultName, type FaultTarget, masteredShard } from '../../model/fault.ts';
 import { domainOf, type FailureDomain } from '../../model/kube/placement.ts';
-import { replicasOf } from '../../model/kube/workload.ts';
 import type { Choice } from '../fault.ts';
-import { allTargets, masterTargets } from '../targets.ts';
+import { allTargets, masterTargets, replicasOf } from '../targets.ts';
 
 /** What a fault takes, and how: by a loss of power, or by evicting the pods. */
 interface Loss {

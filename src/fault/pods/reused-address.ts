@@ -1,10 +1,10 @@
 import { UnfitTargetError } from '../../model/errors.ts';
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
 import { asMap } from '../../model/json-value.ts';
-import { replicasOf as podsOf, replicasOf } from '../../model/kube/workload.ts';
+import { replicasOf as podsOf } from '../../model/kube/workload.ts';
 import type { WorldState } from '../../topology/state.ts';
 import type { Choice, Fault } from '../fault.ts';
-import { allTargets, everyServer } from '../targets.ts';
+import { allTargets, everyServer, replicasOf } from '../targets.ts';
 import { lateMaster } from './late-master.ts';
 
 /** `late-master` in which a server of another shard starts with that master's old address. */

@@ -1,11 +1,10 @@
 import { InfrastructureError, UnfitTargetError } from '../../model/errors.ts';
 import { type FaultTarget, masteredShard } from '../../model/fault.ts';
-import { replicasOf } from '../../model/kube/workload.ts';
 import { systemClock } from '../../platform/clock.ts';
 import type { WorldState } from '../../topology/state.ts';
 import type { Fault, Injection, Servers } from '../fault.ts';
 import { sentinelTargets } from '../sentinel-targets.ts';
-import { aimedMaster } from '../targets.ts';
+import { aimedMaster, replicasOf } from '../targets.ts';
 
 /**
  * Refusals that pass: a Sentinel is still finishing the previous failover, or has not yet refreshed

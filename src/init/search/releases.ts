@@ -31,8 +31,11 @@ export function findRedisReleases(
   const releases = findReleases(
     repository.root,
     repository.files.filter((file) => sourceFile.test(file)),
-  ).filter(({ repeatsBase }) => !repeatsBase);
-  const found = releases.flatMap((release): FoundSetup[] => {
+  );
+  const offers = releases.flatMap((release) => offersOf(repository, release));
+  const preferred = preferredAmong(offers.map(({ release }) => release));
+  const isPreferred = (one: Release) => preferred.has(one);
+  const found = offers.flatMap(({ release, site, isAside, standsAlone }): FoundSetup[] => {
     if (release.name === null) return templatedReleases(repository, release.file);
     const redis = redisOf(release, charts);
     if (redis === null) return [];
@@ -45,23 +48,60 @@ export function findRedisReleases(
         inputs: [...new Set([file, ...inputs, ...local])],
         description: `${kind} ${name}: ${redis}`,
         stageHints: [name, ...inputs],
-        isPart:
-          release.isOnlyBase === true &&
-          inputs.every((one) => countsFor(stageOf(repository, one), stageOf(repository, file))),
+        isPart: isAside || (!isPreferred(release) && !standsAlone),
         warnings: notAppliedWarnings(release.remarks),
         besideFiles: besideFilesOf(repository, charts, release),
         isBundled: !redisChart.test(release.chartName ?? ''),
-        ...(isOneOfSeveral && { settings: { releaseName: name } }),
+        settings: { ...(isOneOfSeveral && { releaseName: name }), ...(site && { site }) },
+        ...(site && { site }),
         ...(chart !== null &&
-          release.problems.length === 0 && { fingerprint: canonicalJson([name, chart, values]) }),
+          release.problems.length === 0 && {
+            fingerprint: canonicalJson([name, release.releaseName, chart, values, site]),
+          }),
       },
     ];
   });
+  const all = releases.filter((one) => (one.sites ?? [one]).some(isPreferred));
   return {
     found,
-    unsupported: releases.flatMap(unsupportedIn),
-    all: releases,
+    unsupported: all.flatMap(unsupportedIn),
+    all,
   };
+}
+
+/**
+ * One release for each deployment, which its base's file and each of its patches stand for. The most
+ * specific comes first, and then a patch under the release's name, which has the site's values.
+ */
+function preferredAmong(releases: readonly Release[]): Set<Release> {
+  const rank = ({ isNamedPatch }: Release) =>
+    isNamedPatch === undefined ? 1 : isNamedPatch ? 0 : 2;
+  const count = ({ deployments = [] }: Release) => deployments.length;
+  const covered = new Set<string>();
+  const preferred = new Set<Release>();
+  for (const one of releases.toSorted((a, b) => count(a) - count(b) || rank(a) - rank(b))) {
+    const { deployments = [] } = one;
+    if (deployments.length === 0 || deployments.some((key) => !covered.has(key)))
+      preferred.add(one);
+    for (const key of deployments) covered.add(key);
+  }
+  return preferred;
+}
+
+/** One offer for each site, unless all get the same. An example or a test cannot replace its base. */
+function offersOf(repository: Repository, release: Release) {
+  const own = stageOf(repository, release.file);
+  const sites = (release.sites ?? []).map((one) => {
+    const stage = stageOf(repository, one.site ?? '.');
+    return {
+      release: one,
+      site: one.site,
+      isAside: stage !== own && !countsFor(stage, 'unmarked'),
+      standsAlone: false,
+    };
+  });
+  const whole = { release, site: null, isAside: false, standsAlone: sites.length > 0 };
+  return sites.every(({ isAside }) => isAside) ? [whole, ...sites] : sites;
 }
 
 /** The files that are applied beside a release, with a claim or a Secret's template that its values name. */

@@ -22,11 +22,11 @@ import { probedObjects } from '../probe-targets.ts';
 import type { RenderedChart } from '../render/chart.ts';
 import { refuseUnsupported } from '../server/unsupported.ts';
 import { hasUpgrade } from '../upgrade/upgraded-plan.ts';
-import { backendsOf } from './attached-objects.ts';
 import { isCalled } from './closure.ts';
 import { indexWhole, type SplitSource } from './left-out.ts';
 import { podReferences } from './named-objects.ts';
 import { groupOf, textsIn } from './object-facts.ts';
+import { backendsOf } from './pod-selectors.ts';
 import { type Selection, type SelectOptions, selectRedis } from './select-redis.ts';
 
 /** What exists before a set-up is applied. */

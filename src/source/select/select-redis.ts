@@ -6,11 +6,19 @@ import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { operatorsIn } from '../parts/operators.ts';
 import { redisPort, sentinelPort } from '../parts/server-container.ts';
+import { roleServices } from '../parts/services/role-services.ts';
 import { sidecarOwners } from '../parts/sidecar.ts';
 import { serverWorkloads } from '../parts/workloads.ts';
+import { mayWrite } from './accounts.ts';
 import { type ClosureOptions, closureOf, isCalled } from './closure.ts';
 import { groupOf, ownNameOf, redisWord } from './object-facts.ts';
-import { type Core, steeredServices } from './supporting-workloads.ts';
+import {
+  type Core,
+  followsRole,
+  maySteerTraffic,
+  routingResources,
+  supportingWorkloads,
+} from './supporting-workloads.ts';
 
 export interface SelectOptions extends ClosureOptions {
   /** The plan's selector for the servers' pods. */
@@ -141,4 +149,23 @@ function coreOf(index: SourceIndex, all: readonly KubeObject[], options: SelectO
     neighbours: [...every.data, ...every.sentinels].filter((one) => !servers.includes(one)),
     ports: [...chosen.ports, redisPort, sentinelPort],
   };
+}
+
+/** The Services that follow the servers' roles, if it may be this workload that moves them. */
+function steeredServices(
+  index: SourceIndex,
+  core: Core,
+  workload: KubeObject,
+): readonly KubeObject[] {
+  const steers =
+    maySteerTraffic(index, workload) ||
+    (mayWrite(index, workload, routingResources) &&
+      supportingWorkloads(index, core).includes(workload));
+  if (!steers) return [];
+  const near = index.around(workload);
+  const byRole = roleServices(near, serverWorkloads(near, null).selector);
+  return near.filter(
+    (one) =>
+      one.kind === 'Service' && (byRole.has(one.metadata.name) || followsRole(index, one, core)),
+  );
 }

@@ -7,8 +7,6 @@ import { resolvePod } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { roleServices } from '../parts/services/role-services.ts';
-import { serverWorkloads } from '../parts/workloads.ts';
 import { isForWrites, listenerOf, runsOnlyProxy } from '../routes/proxy-program.ts';
 import { mayWrite, rulesOf, writingVerbs } from './accounts.ts';
 import { podReferences, type Reference } from './named-objects.ts';
@@ -114,25 +112,6 @@ export function maySteerTraffic(
   return isGiven && !mayWrite(index, workload, ['pods'], '', ['create']);
 }
 
-/** The Services that follow the servers' roles, if it may be this workload that moves them. */
-export function steeredServices(
-  index: SourceIndex,
-  core: Core,
-  workload: KubeObject,
-): readonly KubeObject[] {
-  const steers =
-    maySteerTraffic(index, workload) ||
-    (mayWrite(index, workload, routingResources) &&
-      supportingWorkloads(index, core).includes(workload));
-  if (!steers) return [];
-  const near = index.around(workload);
-  const byRole = roleServices(near, serverWorkloads(near, null).selector);
-  return near.filter(
-    (one) =>
-      one.kind === 'Service' && (byRole.has(one.metadata.name) || followsRole(index, one, core)),
-  );
-}
-
 /** The names under which these servers are reached. */
 export function hostsOf(index: SourceIndex, servers: readonly KubeObject[]): readonly string[] {
   const services = index.objects.filter(
@@ -149,7 +128,11 @@ function usesPort(service: KubeObject, ports: readonly number[]): boolean {
 }
 
 /** Whether a Service leads to a server only once a program has set a label or its endpoints. */
-function followsRole(index: SourceIndex, service: KubeObject, { servers, ports }: Core): boolean {
+export function followsRole(
+  index: SourceIndex,
+  service: KubeObject,
+  { servers, ports }: Core,
+): boolean {
   const selector = serviceSelector(service);
   if (selector === null)
     return usesPort(service, ports) && !('externalName' in asMap(service.spec));
