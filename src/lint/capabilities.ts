@@ -1,7 +1,7 @@
+import { rendersCharts } from '../kube/kustomize/tree.ts';
 import { hasChart, type Plan } from '../model/plan.ts';
 import { providerTraits } from '../model/provider-traits.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
-import { rendersCharts } from '../source/render/kustomize-tree.ts';
 import type { Where } from '../source/source.ts';
 import { chartCapabilities } from '../source/target/chart-capabilities.ts';
 

@@ -1,5 +1,6 @@
 import { basename, dirname, join } from 'node:path';
 import { withConfinedSchemas } from '../kube/helm/schema-references.ts';
+import { kustomizationNames } from '../kube/kustomize/words.ts';
 import { objectName, positionOf } from '../kube/manifest-source.ts';
 import { operatorOwner } from '../kube/owned-workloads.ts';
 import { isFile } from '../kube/place.ts';
@@ -11,13 +12,12 @@ import { ownSource, requireSetupToLint, sourceFieldIds } from '../plan/source-fi
 import { hideChartSecrets, undeployedSecrets } from '../redact/chart-secrets.ts';
 import { hiding } from '../redact/filter.ts';
 import { releaseHint } from '../source/gitops/as-manifests.ts';
-import { releaseRemarks } from '../source/helm/render-plan-chart.ts';
 import { requireConfigMaps } from '../source/login/secret-references.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import { planFrom, readPlan } from '../source/plan-from.ts';
 import { prepareSteps } from '../source/prepare-steps.ts';
+import { releaseRemarks } from '../source/render/chart.ts';
 import { forgetRendering } from '../source/render/command.ts';
-import { kustomizationNames } from '../source/render/kustomize-words.ts';
 import { selectionRemarks } from '../source/select/plan-selection.ts';
 import { bringsOperator, isRedisResource } from '../source/select/select-redis.ts';
 import {

@@ -14,6 +14,8 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, matchesGlob, relative, resolve } from 'node:path';
 import { isReportFolder } from '../kube/helm/chart-view.ts';
+import { mapTexts } from '../kube/helm/values-tree.ts';
+import { documentsIn } from '../kube/kustomize/tree.ts';
 import { isFile } from '../kube/place.ts';
 import { UsageError } from '../model/errors.ts';
 import { asList, asMap, canonicalJson } from '../model/json-value.ts';
@@ -22,8 +24,6 @@ import { readYamlOrEmpty } from '../platform/input-text.ts';
 import { chooseRelease, type ReleaseChoice } from '../source/gitops/choose-release.ts';
 import type { DeclaredRelease } from '../source/gitops/declared-release.ts';
 import { checkoutsAround, foldersAbove, Repository } from '../source/gitops/repository.ts';
-import { mapTexts } from '../source/gitops/values.ts';
-import { documentsIn } from '../source/render/kustomize-tree.ts';
 import { chartReferences, manifestReferences } from '../source/render/outside-references.ts';
 import { documentsOf } from './yaml-edit.ts';
 

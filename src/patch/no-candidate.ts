@@ -1,5 +1,7 @@
 /** Why no writer found a way to a goal. */
 import { join, relative } from 'node:path';
+import { holderOf } from '../kube/kustomize/origin.ts';
+import { kustomizationIn, pieceFinder } from '../kube/kustomize/pieces.ts';
 import {
   chartOriginOf,
   kustomizeOriginOf,
@@ -8,8 +10,6 @@ import {
 } from '../kube/manifest-source.ts';
 import { isFile } from '../kube/place.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { holderOf } from '../source/render/kustomize-origin.ts';
-import { kustomizationIn, pieceFinder } from '../source/render/kustomize-pieces.ts';
 import type { ObjectEdit } from './edits.ts';
 import { objectFor } from './goals/read-goal.ts';
 import type { Draft, WriterTask } from './ports.ts';

@@ -1,12 +1,12 @@
 /** What a change of the files does to the rendered objects besides meeting its goal. */
 import { isDeepStrictEqual } from 'node:util';
+import { withoutHash } from '../kube/kustomize/words.ts';
 import { objectName } from '../kube/manifest-source.ts';
 import type { Origin } from '../kube/resolved/origin.ts';
 import { asList, asMap, canonicalJson, isMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
 import type { Goal, SettingGoal } from '../remedy/goal.ts';
-import { withoutHash } from '../source/render/kustomize-words.ts';
 import { serversOf } from '../source/server/server.ts';
 import type { Source } from '../source/source.ts';
 import { alignment } from './alignment.ts';

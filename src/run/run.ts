@@ -1,6 +1,6 @@
 import { InterruptedError } from '../model/errors.ts';
 import { withSafeProbeNames } from '../redact/probe-secrets.ts';
-import { releaseRemarks } from '../source/helm/render-plan-chart.ts';
+import { releaseRemarks } from '../source/render/chart.ts';
 import { selectionRemarks } from '../source/select/plan-selection.ts';
 import { usingReportFolder } from '../stored/folder-claim.ts';
 import { checkReportFolder } from '../stored/report-folder.ts';

@@ -1,5 +1,6 @@
 import { definedApis } from '../kube/defined-kinds.ts';
 import { mapImages } from '../kube/images.ts';
+import type { ProgramSearch } from '../kube/kustomize/program.ts';
 import { addRunLabels, namespaceOf } from '../kube/labels.ts';
 import { observerManifests } from '../kube/shipped.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
@@ -9,7 +10,6 @@ import { usualCondition } from '../plan/codec/setup-steps.ts';
 import { renderPlanChart } from './helm/render-plan-chart.ts';
 import { checkDeclaredProbes, refuseHiddenValues } from './probe-targets.ts';
 import type { RenderedChart } from './render/chart.ts';
-import type { ProgramSearch } from './render/kustomize-program.ts';
 import { selectForPlan } from './select/plan-selection.ts';
 import { refuseOnlyDragonfly } from './server/unsupported.ts';
 import type { Setup } from './setup.ts';

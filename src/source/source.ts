@@ -6,6 +6,7 @@ import {
   untestedHookRemarks,
 } from '../kube/helm/chart-hooks.ts';
 import type { FetchedChart } from '../kube/helm/chart-source.ts';
+import type { ProgramSearch } from '../kube/kustomize/program.ts';
 import { namespaceOf } from '../kube/labels.ts';
 import { eachOnce } from '../kube/manifest-text.ts';
 import { shippedManifests, shippedNodeTimeoutMs } from '../kube/shipped.ts';
@@ -22,7 +23,6 @@ import { passwordOf } from './login/password.ts';
 import type { RenderedChart } from './render/chart.ts';
 import { readRendering } from './render/command.ts';
 import { crlfWarnings } from './render/crlf-scripts.ts';
-import type { ProgramSearch } from './render/kustomize-program.ts';
 import { readManifests } from './render/manifests.ts';
 import { keptBeside, type Surroundings, selectForPlan } from './select/plan-selection.ts';
 import { snapshotRemarks } from './snapshot-remarks.ts';

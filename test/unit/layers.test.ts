@@ -434,7 +434,7 @@ test("only kube/resolved/ reads a container's variables and mounts", () => {
     'provider/kind/container-runtime.ts',
     'run/clients/client-objects.ts',
     'source/gitops/flux/references.ts',
-    'source/render/kustomize-pieces.ts',
+    'kube/kustomize/pieces.ts',
   ];
   expect(readersOf(guarded, readsPodField)).toEqual(
     [...writers, ...redactionByLocation, ...otherEnv].sort(),

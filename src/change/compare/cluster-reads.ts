@@ -1,8 +1,8 @@
 /** What a chart may render only in an upgrade or on a cluster, so that no comparison of objects shows it. */
 import { basename } from 'node:path';
 import type { FileTexts } from '../../kube/helm/chart-files.ts';
+import { hiddenInputsOf, readTemplates, templateOf } from '../../kube/helm/template-inputs.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { hiddenInputsOf, readTemplates, templateOf } from '../../source/render/template-inputs.ts';
 import { destructiveCommands } from '../../source/select/left-out.ts';
 
 /**

@@ -1,6 +1,7 @@
 /** What a change does to the deployed objects, for a reader. No verdict depends on it. */
 
 import { Document, stringify } from 'yaml';
+import { leavesOf } from '../../kube/helm/values-tree.ts';
 import { ignoreAnnotation } from '../../kube/ignore-annotation.ts';
 import { chartOriginOf, objectName, type ValueChanges } from '../../kube/manifest-source.ts';
 import { placeOf } from '../../kube/place.ts';
@@ -19,7 +20,6 @@ import { showsSecret } from '../../patch/diff.ts';
 import { differences } from '../../patch/side-effects.ts';
 import { hiding } from '../../redact/filter.ts';
 import { secretNodes } from '../../redact/secret-lines.ts';
-import { leavesOf } from '../../source/gitops/values.ts';
 import { allObjects } from '../../source/select/left-out.ts';
 import { isCommonDirective, isDirective } from '../../source/server/directive-names.ts';
 import type { Source } from '../../source/source.ts';

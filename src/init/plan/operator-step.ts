@@ -1,13 +1,13 @@
 /** Renders what may install an operator, and repairs its step for a new cluster. */
 import { definedApis, undefinedResources } from '../../kube/defined-kinds.ts';
+import { chartContent, defaultsIn } from '../../kube/helm/chart-content.ts';
+import { keyOfPath, leavesOf, merged } from '../../kube/helm/values-tree.ts';
 import { namespaceOf } from '../../kube/labels.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupStep } from '../../model/plan.ts';
 import { notAppliedWarnings } from '../../source/gitops/declared-release.ts';
-import { keyOfPath, leavesOf, merged } from '../../source/gitops/values.ts';
-import { chartContent, defaultsIn } from '../../source/helm/chart-content.ts';
 import { operatorsIn } from '../../source/parts/operators.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
 import { textsIn } from '../../source/select/object-facts.ts';

@@ -3,11 +3,11 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { assignments } from '../../kube/helm/chart-values.ts';
+import { parseValues } from '../../kube/helm/values-tree.ts';
 import { asList, asMap, isMap, valueAt } from '../../model/json-value.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
-import { parseValues } from '../../source/gitops/values.ts';
 
 /** Keys of which any one, or all, may satisfy the chart. */
 export interface Demand {

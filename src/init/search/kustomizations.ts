@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
+import { kustomizationNames } from '../../kube/kustomize/words.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { kustomizationNames } from '../../source/render/kustomize-words.ts';
 import type { Charts } from './charts.ts';
 import type { FoundSetup } from './found.ts';
 import type { Renderer } from './renderer.ts';

@@ -1,11 +1,11 @@
 import { posix } from 'node:path';
+import { leavesOf } from '../../kube/helm/values-tree.ts';
+import { kustomizationNames } from '../../kube/kustomize/words.ts';
 import { declaredSecrets } from '../../kube/resolved/declared-secrets.ts';
 import { asList, asMap, asText, canonicalJson } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { notAppliedWarnings } from '../../source/gitops/declared-release.ts';
 import { findReleases } from '../../source/gitops/find-releases.ts';
-import { leavesOf } from '../../source/gitops/values.ts';
-import { kustomizationNames } from '../../source/render/kustomize-words.ts';
 import { passwordTemplate } from '../../source/stand-ins/secret-templates.ts';
 import { sourceFile } from '../repository-files.ts';
 import type { Charts } from './charts.ts';

@@ -1,12 +1,12 @@
 import { join, resolve } from 'node:path';
 import { chartView } from '../../kube/helm/chart-view.ts';
+import { requireWithinLimits } from '../../kube/kustomize/limits.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { privateFolder } from '../../platform/private-folder.ts';
 import { runProcess } from '../../platform/process.ts';
 import { version } from '../../provider/embedded/agent/kube-api/discovery.ts';
-import { requireWithinLimits } from '../../source/render/kustomize-limits.ts';
 import { outsideReference } from '../../source/render/outside-references.ts';
 import type { FoundSetup } from './found.ts';
 import { parseWithoutDefinitions, unlessInvalid } from './repository.ts';

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { kustomizationNames } from '../../kube/kustomize/words.ts';
 import { parseManifests, throwParseError } from '../../kube/manifest-text.ts';
 import { imagesOf } from '../../kube/pod-template.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -7,7 +8,6 @@ import { asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { parseYaml } from '../../model/yaml/document.ts';
 import { encodingOf } from '../../platform/input-text.ts';
-import { kustomizationNames } from '../../source/render/kustomize-words.ts';
 
 const manifestStart = /^(apiVersion *:| {0,4}\{? *"apiVersion" *:)/m;
 /** An action of a Go template where YAML expects a key or a value. */

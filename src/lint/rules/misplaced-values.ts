@@ -1,11 +1,11 @@
 /** Finds the supplied values that a chart ignores, because it has their key at another level. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { chartContent, defaultsIn, subchartFiles } from '../../kube/helm/chart-content.ts';
 import { assignments, replaces } from '../../kube/helm/chart-values.ts';
 import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
 import { asMap, fieldAt, isMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { chartContent, defaultsIn, subchartFiles } from '../../source/helm/chart-content.ts';
 import type { RenderedChart } from '../../source/render/chart.ts';
 import type { LintFinding } from '../result.ts';
 

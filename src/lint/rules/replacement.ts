@@ -1,11 +1,11 @@
 /** What a server loses when another one takes over its job, as when a team replaces its chart. */
 
+import { chartContent, subchartFiles } from '../../kube/helm/chart-content.ts';
 import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { memoryLimitBytes } from '../../kube/validation/quantity.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
-import { chartContent, subchartFiles } from '../../source/helm/chart-content.ts';
 import { podLabelsOf } from '../../source/select/object-facts.ts';
 import { mayOutlivePod } from '../../source/server/persistence.ts';
 import { settingValue } from '../../source/server/server.ts';

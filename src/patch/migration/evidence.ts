@@ -1,10 +1,10 @@
 /** What the live objects must show once one version of the files has replaced the other. */
 import { hookEvents, isRewrittenHook } from '../../kube/helm/chart-hooks.ts';
+import { withoutHash } from '../../kube/kustomize/words.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { argoHookTypes } from '../../kube/sync-annotations.ts';
 import { asMap, asText, isMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { withoutHash } from '../../source/render/kustomize-words.ts';
 import { fieldOf, idOf } from '../side-effects.ts';
 
 /** A claim about one field of a live object. */

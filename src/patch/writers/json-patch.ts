@@ -1,8 +1,8 @@
 /** Splits a change into the patches of an overlay that repeat nothing of the base. */
 import { isDeepStrictEqual } from 'node:util';
+import { mergeKeys } from '../../kube/kustomize/origin.ts';
 import { asList, asMap, isMap } from '../../model/json-value.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
-import { mergeKeys } from '../../source/render/kustomize-origin.ts';
 
 export interface Operation {
   readonly op: 'test' | 'add' | 'replace';

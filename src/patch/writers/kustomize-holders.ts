@@ -1,10 +1,10 @@
 /** Makes an edit in the text that holds the field: a resource, a patch or a generator's source. */
 import { isDeepStrictEqual } from 'node:util';
+import { type Holder, mergeKeys } from '../../kube/kustomize/origin.ts';
+import type { Piece } from '../../kube/kustomize/pieces.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { asMap, asText, fieldAt, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { type Holder, mergeKeys } from '../../source/render/kustomize-origin.ts';
-import type { Piece } from '../../source/render/kustomize-pieces.ts';
 import { applyEdits, type Edit } from '../edits.ts';
 import { documentsOf, editYaml } from '../yaml-edit.ts';
 

@@ -1,10 +1,10 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
+import { referencesOf } from '../../kube/kustomize/tree.ts';
+import { kustomizationNames } from '../../kube/kustomize/words.ts';
 import { cachedByObject } from '../../model/collections.ts';
 import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
 import { Repository } from '../../source/gitops/repository.ts';
-import { referencesOf } from '../../source/render/kustomize-tree.ts';
-import { kustomizationNames } from '../../source/render/kustomize-words.ts';
 import { plainText } from '../draft-files.ts';
 import type { Draft } from '../ports.ts';
 import { documentsOf } from '../yaml-edit.ts';

@@ -1,5 +1,5 @@
+import { mergeKeys } from '../../kube/kustomize/origin.ts';
 import { asList, asMap, canonicalJson, isMap } from '../../model/json-value.ts';
-import { mergeKeys } from '../../source/render/kustomize-origin.ts';
 
 /** A strategic merge patch, extended by what turns `old` into `now`. */
 export function extendedPatch(patch: unknown, old: unknown, now: unknown, field = ''): unknown {

@@ -1,10 +1,10 @@
 /** Adds an object for the pods of a downloaded subchart as a template of the team's own chart. */
 import { join } from 'node:path';
+import { mapTexts } from '../../kube/helm/values-tree.ts';
 import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
 import { isFile } from '../../kube/place.ts';
 import { isWorkload } from '../../kube/resolved/objects.ts';
 import { yaml } from '../../model/verdict/fix.ts';
-import { mapTexts } from '../../source/gitops/values.ts';
 import { podLabelsOf } from '../../source/select/object-facts.ts';
 import type { Candidate, WriterTask } from '../ports.ts';
 import { blockYaml } from '../yaml-splices.ts';

@@ -1,4 +1,5 @@
 import { mapImages } from '../../kube/images.ts';
+import type { ProgramSearch } from '../../kube/kustomize/program.ts';
 import { addRunLabels, namespaceOf } from '../../kube/labels.ts';
 import { ownPod, shippedPod } from '../../kube/own-pods/own-pod.ts';
 import { readPodPatch } from '../../kube/own-pods/read-pod-patch.ts';
@@ -8,10 +9,8 @@ import { UsageError } from '../../model/errors.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { defaultAppService } from '../../model/plan.ts';
-import { isShipped } from '../../model/plan.ts';
-import { type Plan } from '../../model/plan.ts';
 import { stopAtFirst } from '../../model/obstacles.ts';
+import { defaultAppService, isShipped, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import { releaseHint } from '../../source/gitops/as-manifests.ts';
 import {
@@ -27,7 +26,6 @@ import { withPartLabel } from '../../source/parts/part.ts';
 import { requireAccess } from '../../source/parts/server-access.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { checkProbes, refuseHiddenValues } from '../../source/probe-targets.ts';
-import type { ProgramSearch } from '../../source/render/kustomize-program.ts';
 import { bringsOperator } from '../../source/select/select-redis.ts';
 import { refuseUnsupported, unsupportedRemarks } from '../../source/server/unsupported.ts';
 import type { Setup } from '../../source/setup.ts';

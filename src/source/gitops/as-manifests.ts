@@ -2,11 +2,12 @@
 
 import { globSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
+import { leavesOf } from '../../kube/helm/values-tree.ts';
+import { kustomizationNames } from '../../kube/kustomize/words.ts';
 import { asList, asMap, fieldAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Remark } from '../../model/remark.ts';
 import { shellWord } from '../../model/text/shell-word.ts';
-import { kustomizationNames } from '../render/kustomize-words.ts';
 import { sourcesOf } from './argo-application.ts';
 import type { DeclaredRelease } from './declared-release.ts';
 import { releasesIn } from './find-releases.ts';
@@ -16,7 +17,6 @@ import { patchesOf } from './flux/patches.ts';
 import { isSwitchedOff, Substitution } from './flux/variables.ts';
 import { Reading } from './reading.ts';
 import { Repository } from './repository.ts';
-import { leavesOf } from './values.ts';
 
 const maxListed = 10;
 

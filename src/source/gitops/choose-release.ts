@@ -1,8 +1,8 @@
 import { basename, dirname, resolve } from 'node:path';
+import type { ProgramSearch } from '../../kube/kustomize/program.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asMap, asText } from '../../model/json-value.ts';
 import { pathKind } from '../../platform/files.ts';
-import type { ProgramSearch } from '../render/kustomize-program.ts';
 import { isApplication, sourcesOf } from './argo-application.ts';
 import { type DeclaredRelease, fileAndLine } from './declared-release.ts';
 import { releasesIn } from './find-releases.ts';

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
+import { parseValues } from '../../kube/helm/values-tree.ts';
 import type { Repository } from './repository.ts';
-import { parseValues } from './values.ts';
 
 /**
  * The environments that a Helmfile and its bases name, in their order. It runs nothing, so a name

@@ -1,10 +1,10 @@
 import { dirname, join, resolve } from 'node:path';
+import type { ProgramSearch } from '../../kube/kustomize/program.ts';
 import { InfrastructureError, type Position, UsageError } from '../../model/errors.ts';
 import { asList, asText, valueAt } from '../../model/json-value.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { privateFolder } from '../../platform/private-folder.ts';
 import { runRepositoryProgram } from '../../platform/repository-program.ts';
-import type { ProgramSearch } from '../render/kustomize-program.ts';
 import { type DeclaredRelease, fileAndLine } from './declared-release.ts';
 import { type HelmfileEntry, helmfileEntries, readHelmfileRelease } from './helmfile.ts';
 import { Reading } from './reading.ts';

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { satisfies, valid, validRange } from 'semver';
+import { mapTexts, parseValues } from '../../kube/helm/values-tree.ts';
 import type { Position } from '../../model/errors.ts';
 import { asList, asMap, asText, isMap, type JsonMap } from '../../model/json-value.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import type { DeclaredRelease } from './declared-release.ts';
 import type { Reading } from './reading.ts';
 import type { Declaration, Repository } from './repository.ts';
-import { mapTexts, parseValues } from './values.ts';
 
 /** One entry of `releases`, with the parts of its file. */
 export interface HelmfileEntry {

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
-import { kustomizationNames } from '../render/kustomize-words.ts';
+import { leavesOf } from '../../kube/helm/values-tree.ts';
+import { kustomizationNames } from '../../kube/kustomize/words.ts';
 import type { Repository } from './repository.ts';
-import { leavesOf } from './values.ts';
 
 /**
  * The files and folders that a setting in `file` may name, and those that the kustomizations among

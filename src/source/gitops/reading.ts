@@ -1,5 +1,15 @@
 import { posix, relative } from 'node:path';
 import { assignments, keyExcess, suggestsSecret } from '../../kube/helm/chart-values.ts';
+import {
+  assignedValue,
+  keyOfPath,
+  leavesOf,
+  mapTexts,
+  merged,
+  pathOfKey,
+  valuesOrProblem,
+  withValue,
+} from '../../kube/helm/values-tree.ts';
 import { type Position, UsageError } from '../../model/errors.ts';
 import { asMap, fieldAt, isMap, type JsonMap } from '../../model/json-value.ts';
 import type { Remark } from '../../model/remark.ts';
@@ -14,16 +24,6 @@ import {
 } from './declared-release.ts';
 import { namedFiles } from './named-files.ts';
 import { type Declaration, declarationsIn, type Repository } from './repository.ts';
-import {
-  assignedValue,
-  keyOfPath,
-  leavesOf,
-  mapTexts,
-  merged,
-  pathOfKey,
-  valuesOrProblem,
-  withValue,
-} from './values.ts';
 
 /** A shorter text from a Secret is hidden only under a telling key: `true` is in every log. */
 const minSecretLength = 8;

@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { checkValues, isPasswordKey } from '../../kube/helm/chart-values.ts';
+import { keyOfPath, mapTexts, pathOfKey } from '../../kube/helm/values-tree.ts';
+import type { ProgramSearch } from '../../kube/kustomize/program.ts';
 import { chartOriginOf, rememberChartOrigin } from '../../kube/manifest-source.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asMap, fieldAt, type JsonMap } from '../../model/json-value.ts';
@@ -9,7 +11,6 @@ import { firstFew } from '../../model/text/quantity.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { type Chart, type RenderedChart, renderChart } from '../render/chart.ts';
-import type { ProgramSearch } from '../render/kustomize-program.ts';
 import { chooseRelease } from './choose-release.ts';
 import {
   type DeclaredRelease,
@@ -28,7 +29,6 @@ import {
   tryGaps,
   type UnknownValue,
 } from './unknown-values.ts';
-import { keyOfPath, mapTexts, pathOfKey } from './values.ts';
 
 export interface ReleaseOptions {
   readonly site?: string | undefined;

@@ -1,10 +1,10 @@
 /** The sites of a release: the clusters and overlays that each deploy it in their own way. */
 
 import { posix } from 'node:path';
+import { kustomizationNames } from '../../kube/kustomize/words.ts';
 import { canonicalJson } from '../../model/json-value.ts';
 import { type Remark, remarksOfKind, unappliedFiles } from '../../model/remark.ts';
 import { shellWord } from '../../model/text/shell-word.ts';
-import { kustomizationNames } from '../render/kustomize-words.ts';
 import { type DeclaredRelease, settingFiles } from './declared-release.ts';
 import { Layout } from './flux/layout.ts';
 import { foldersAbove, type Repository } from './repository.ts';

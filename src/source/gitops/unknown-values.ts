@@ -1,6 +1,13 @@
 /** The values of a release that only production has: which of them matter, and what fills the rest. */
 
 import { assignments, type ChartValues } from '../../kube/helm/chart-values.ts';
+import {
+  keyOfPath,
+  leavesOf,
+  mapTexts,
+  parseValues,
+  pathOfKey,
+} from '../../kube/helm/values-tree.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asMap, fieldAt, isMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -8,7 +15,6 @@ import type { YamlPath } from '../../model/yaml/document.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
 import { withoutUnreadFields } from '../render/unread-fields.ts';
 import { markerPattern, type Unknown, unknownsIn } from './declared-release.ts';
-import { keyOfPath, leavesOf, mapTexts, parseValues, pathOfKey } from './values.ts';
 
 /** A value with a part that is not known. */
 export interface UnknownValue {

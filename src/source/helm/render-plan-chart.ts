@@ -1,4 +1,4 @@
-import type { Release } from '../../kube/helm/release.ts';
+import type { ProgramSearch } from '../../kube/kustomize/program.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
@@ -7,7 +7,6 @@ import { pathKind } from '../../platform/files.ts';
 import { learnSecrets } from '../../platform/outlet.ts';
 import { renderRelease } from '../gitops/render-release.ts';
 import { type Chart, type RenderedChart, renderChart } from '../render/chart.ts';
-import type { ProgramSearch } from '../render/kustomize-program.ts';
 import { selectRedis } from '../select/select-redis.ts';
 
 interface ChartUse {
@@ -51,16 +50,4 @@ export async function renderPlanChart(
 function withSecretsLearned(chart: RenderedChart): RenderedChart {
   learnSecrets([...chart.objects, ...chart.laterHooks], chart.release.passwords);
   return chart;
-}
-
-interface WithCharts {
-  readonly chart?: RenderedChart | undefined;
-  readonly upgrade?: { readonly chart?: RenderedChart | undefined } | null | undefined;
-  readonly releases?: readonly Release[] | undefined;
-}
-
-/** How a set-up's GitOps releases were read, and what of them is not applied; one line each. */
-export function releaseRemarks({ chart, upgrade, releases = [] }: WithCharts): readonly string[] {
-  const all = [...releases, chart?.release, upgrade?.chart?.release];
-  return [...new Set(all.flatMap((release) => release?.remarks ?? []))];
 }

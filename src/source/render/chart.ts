@@ -2,6 +2,7 @@ import { realpath } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Capabilities } from '../../kube/client/capabilities.ts';
 import { byHooks, isTestHook, skippedHookRemark } from '../../kube/helm/chart-hooks.ts';
+import { rememberChartOrigins } from '../../kube/helm/chart-origin.ts';
 import {
   type ChartSource,
   type FetchedChart,
@@ -17,6 +18,7 @@ import {
 } from '../../kube/helm/chart-values.ts';
 import { type Helm, networkTrouble } from '../../kube/helm/helm-program.ts';
 import { type Release, runOnChart } from '../../kube/helm/release.ts';
+import type { ProgramSearch } from '../../kube/kustomize/program.ts';
 import { parseManifests } from '../../kube/manifest-text.ts';
 import { checkedObjects, dropUnknownFields } from '../../kube/validate.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
@@ -24,8 +26,6 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Remark } from '../../model/remark.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { checkoutsAround } from '../gitops/repository.ts';
-import { rememberChartOrigins } from '../helm/chart-origin.ts';
-import type { ProgramSearch } from './kustomize-program.ts';
 import {
   chartReferences,
   guardReferences,
@@ -271,4 +271,16 @@ export function chartError(command: string, release: Release, words: string): Us
   if (file === undefined) return new UsageError(message, { kind: 'refused-by-helm' });
   const line = Number(/line (\d+)/.exec(words)?.[1] ?? 1);
   return new UsageError(message, { position: { file, line: Math.max(1, line), column: 1 } });
+}
+
+interface WithCharts {
+  readonly chart?: RenderedChart | undefined;
+  readonly upgrade?: { readonly chart?: RenderedChart | undefined } | null | undefined;
+  readonly releases?: readonly Release[] | undefined;
+}
+
+/** How a set-up's GitOps releases were read, and what of them is not applied; one line each. */
+export function releaseRemarks({ chart, upgrade, releases = [] }: WithCharts): readonly string[] {
+  const all = [...releases, chart?.release, upgrade?.chart?.release];
+  return [...new Set(all.flatMap((release) => release?.remarks ?? []))];
 }

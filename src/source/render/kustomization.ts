@@ -1,5 +1,10 @@
 import { mkdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { requireWithinLimits } from '../../kube/kustomize/limits.ts';
+import { rememberOrigins } from '../../kube/kustomize/origin.ts';
+import { findKustomize, type ProgramSearch } from '../../kube/kustomize/program.ts';
+import { chartUsers, referencesOf } from '../../kube/kustomize/tree.ts';
+import { namedPosition, wordsOf } from '../../kube/kustomize/words.ts';
 import { parseManifests } from '../../kube/manifest-text.ts';
 import { isEncryptedSecret } from '../../kube/resolved/declared-secrets.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
@@ -12,11 +17,6 @@ import { Repository } from '../gitops/repository.ts';
 import { copyKustomization } from './kustomize-copy.ts';
 import { kustomizeGuards } from './kustomize-guards.ts';
 import { inputsOf } from './kustomize-inputs.ts';
-import { requireWithinLimits } from './kustomize-limits.ts';
-import { rememberOrigins } from './kustomize-origin.ts';
-import { findKustomize, type ProgramSearch } from './kustomize-program.ts';
-import { chartUsers, referencesOf } from './kustomize-tree.ts';
-import { namedPosition, wordsOf } from './kustomize-words.ts';
 import { guardReferences, manifestReferences, refusedLink } from './outside-references.ts';
 import { type Replacements, replacedGenerators } from './secret-generators.ts';
 

@@ -16,13 +16,13 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { mapTexts } from '../../kube/helm/values-tree.ts';
+import { referencesOf } from '../../kube/kustomize/tree.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
 import { parseYaml } from '../../model/yaml/document.ts';
 import { confinedPath } from '../../platform/confined-path.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
-import { mapTexts } from '../gitops/values.ts';
-import { referencesOf } from './kustomize-tree.ts';
 import { outsideReference } from './outside-references.ts';
 import type { Replacements } from './secret-generators.ts';
 

@@ -1,10 +1,10 @@
 /** Finds what an error of kustomize must not repeat. The set-up's secrets are not known yet. */
 
 import { dirname } from 'node:path';
+import { leavesOf } from '../../kube/helm/values-tree.ts';
+import { documentsIn, referencesOf } from '../../kube/kustomize/tree.ts';
 import { parseYaml, type YamlPath } from '../../model/yaml/document.ts';
 import { Repository } from '../gitops/repository.ts';
-import { leavesOf } from '../gitops/values.ts';
-import { documentsIn, referencesOf } from './kustomize-tree.ts';
 
 /** The fields by which an error says which object or which of its parts is meant. */
 const namingFields: readonly unknown[] = [

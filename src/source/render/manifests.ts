@@ -1,5 +1,7 @@
 import { glob } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import type { ProgramSearch } from '../../kube/kustomize/program.ts';
+import { kustomizationNames } from '../../kube/kustomize/words.ts';
 import { type Parsing, parseManifests } from '../../kube/manifest-text.ts';
 import { isWorkload } from '../../kube/resolved/objects.ts';
 import { checkedObjects } from '../../kube/validate.ts';
@@ -10,8 +12,6 @@ import { listFolder, pathKind } from '../../platform/files.ts';
 import { inputLabel, readInputText, standardInput } from '../../platform/input-text.ts';
 import { guardPath } from '../fork-guard.ts';
 import { buildKustomization } from './kustomization.ts';
-import type { ProgramSearch } from './kustomize-program.ts';
-import { kustomizationNames } from './kustomize-words.ts';
 
 interface Loading extends ProgramSearch {
   readonly parsing: Parsing;

@@ -1,5 +1,7 @@
 import { readdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { documentsIn, fieldsOf, referencesOf } from '../../kube/kustomize/tree.ts';
+import { kustomizationNames } from '../../kube/kustomize/words.ts';
 import { asList, type JsonMap } from '../../model/json-value.ts';
 import { confinedPath } from '../../platform/confined-path.ts';
 import { listFolder, pathKind } from '../../platform/files.ts';
@@ -7,8 +9,6 @@ import { hasSecrets, requireOwnCheckout } from '../../platform/own-checkout.ts';
 import { runProcess } from '../../platform/process.ts';
 import { guardPath, homesOf } from '../fork-guard.ts';
 import { checkoutsAround } from '../gitops/repository.ts';
-import { documentsIn, fieldsOf, referencesOf } from './kustomize-tree.ts';
-import { kustomizationNames } from './kustomize-words.ts';
 
 /** `helm dependency build` takes the repositories from the lock file, if there is one. */
 const dependencyFile = /^(Chart|requirements)\.(yaml|lock)$/;

@@ -7,13 +7,13 @@
 import { existsSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { dirname, relative, resolve } from 'node:path';
+import { envFilesOf, keyedFile, parsed, textOf } from '../../kube/kustomize/pieces.ts';
+import { isKsops, referencesOf } from '../../kube/kustomize/tree.ts';
 import { absentValue, isCiphertext, otherKeys } from '../../kube/resolved/declared-secrets.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
 import { asList, asMap, asText, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { confinedPath } from '../../platform/confined-path.ts';
-import { envFilesOf, keyedFile, parsed, textOf } from './kustomize-pieces.ts';
-import { isKsops, referencesOf } from './kustomize-tree.ts';
 
 /** New fields for kustomizations, by their real paths. */
 export type Replacements = ReadonlyMap<string, JsonMap>;

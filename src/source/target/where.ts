@@ -1,6 +1,6 @@
+import { rendersCharts } from '../../kube/kustomize/tree.ts';
 import { hasChart, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
-import { rendersCharts } from '../render/kustomize-tree.ts';
 import type { Where } from '../source.ts';
 import { chartCapabilities } from './chart-capabilities.ts';
 

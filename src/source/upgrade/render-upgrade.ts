@@ -3,7 +3,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { chartFiles } from '../../kube/helm/chart-files.ts';
 import { hookEvents } from '../../kube/helm/chart-hooks.ts';
+import { rememberChartOrigins } from '../../kube/helm/chart-origin.ts';
 import { templateWithLookup } from '../../kube/helm/lookup-api.ts';
+import { readsCluster } from '../../kube/helm/template-inputs.ts';
 import {
   type ChartOrigin,
   chartOriginOf,
@@ -13,9 +15,7 @@ import {
 import { isEncrypted, textsByKey } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { notTestedPrefix } from '../../model/report.ts';
-import { rememberChartOrigins } from '../helm/chart-origin.ts';
 import { chartError, type RenderedChart, renderedChart } from '../render/chart.ts';
-import { readsCluster } from '../render/template-inputs.ts';
 import { textsIn } from '../select/object-facts.ts';
 import type { Surroundings } from '../select/plan-selection.ts';
 

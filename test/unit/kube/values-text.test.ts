@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { checkValues } from '../../../src/kube/helm/chart-values.ts';
-import { valuesOrProblem } from '../../../src/source/gitops/values.ts';
+import { valuesOrProblem } from '../../../src/kube/helm/values-tree.ts';
 import { folderWith } from '../cli/searched-repository.ts';
 
 const check = (text: string) =>

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { templateDocuments } from '../../../src/kube/helm/template-line.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { validateManifests } from '../../../src/kube/validate.ts';
 import { readSource } from '../../../src/lint/lint.ts';
@@ -16,7 +17,6 @@ import { valuesWriter } from '../../../src/patch/writers/values/values.ts';
 import { findOnPath } from '../../../src/platform/find-on-path.ts';
 import { redactor } from '../../../src/redact/redact.ts';
 import { secretsOf } from '../../../src/redact/secrets.ts';
-import { templateDocuments } from '../../../src/source/helm/template-line.ts';
 import { cluster, drafted, server, serverWithClaim } from './drafted.ts';
 
 /** Goal: a patched template is right under another release name, namespace and values. */

@@ -1,8 +1,8 @@
 /** Which keys a template can write under any values. A rendering shows only those of the tested ones. */
 
+import { chartContent } from '../../../kube/helm/chart-content.ts';
 import type { FetchedChart } from '../../../kube/helm/chart-source.ts';
-import { chartContent } from '../../../source/helm/chart-content.ts';
-import { type TemplateLine, templateDocuments } from '../../../source/helm/template-line.ts';
+import { type TemplateLine, templateDocuments } from '../../../kube/helm/template-line.ts';
 import { type Layout, linesUnder, literalsOf, writtenDepth } from './layout.ts';
 
 const helperCall = /\{\{[-\s(]*(?:include|template)\s+"([^"]+)"/;

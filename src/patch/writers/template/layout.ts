@@ -1,12 +1,12 @@
 /** Which lines of a template likely wrote an object. Only a rendering can prove an edit of them. */
 import type { FetchedChart } from '../../../kube/helm/chart-source.ts';
-import { chartOriginOf } from '../../../kube/manifest-source.ts';
-import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import {
   actionMark,
   type TemplateLine,
   templateDocuments,
-} from '../../../source/helm/template-line.ts';
+} from '../../../kube/helm/template-line.ts';
+import { chartOriginOf } from '../../../kube/manifest-source.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { Draft } from '../../ports.ts';
 
 export interface Layout {

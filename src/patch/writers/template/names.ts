@@ -1,5 +1,5 @@
 /** Writes rendered names and labels as the chart's own templates do. */
-import { actionMark } from '../../../source/helm/template-line.ts';
+import { actionMark } from '../../../kube/helm/template-line.ts';
 import { depthOf, type Layout, linesUnder } from './layout.ts';
 
 const valueOfKey = (keys: string) =>

@@ -1,6 +1,6 @@
 /** Carries a change of Helm's output over to the template, so that other values still render. */
 
-import type { TemplateLine } from '../../../source/helm/template-line.ts';
+import type { TemplateLine } from '../../../kube/helm/template-line.ts';
 import type { DifferingRange } from '../../alignment.ts';
 import { keyOf, mayWriteKey } from './keys.ts';
 import { depthOf, type Layout, linesUnder, literalsOf, writtenDepth } from './layout.ts';

@@ -1,10 +1,10 @@
 /** The places where a team writes the values of a release, and the writing itself. */
 import { join } from 'node:path';
+import { parseValues } from '../../../kube/helm/values-tree.ts';
 import type { ChartOrigin, ReleaseDeclaration } from '../../../kube/manifest-source.ts';
 import { isFile } from '../../../kube/place.ts';
 import { asList, asMap, asText, fieldAt, isMap, type JsonMap } from '../../../model/json-value.ts';
 import { parseYaml, type YamlPath } from '../../../model/yaml/document.ts';
-import { parseValues } from '../../../source/gitops/values.ts';
 import { documentsOf, editYaml, withValue } from '../../yaml-edit.ts';
 import { blockYaml } from '../../yaml-splices.ts';
 import type { Guess, ValuePath } from './names.ts';

@@ -1,13 +1,14 @@
 /** The values that the chart of one object has, ranked by how likely they are to reach that object. */
-import type { ChartOrigin } from '../../../kube/manifest-source.ts';
-import { asMap, fieldAt, isMap, type JsonMap } from '../../../model/json-value.ts';
-import { merged } from '../../../source/gitops/values.ts';
+
 import {
   chartContent,
   defaultsIn,
   filesBelow,
   subchartFiles,
-} from '../../../source/helm/chart-content.ts';
+} from '../../../kube/helm/chart-content.ts';
+import { merged } from '../../../kube/helm/values-tree.ts';
+import type { ChartOrigin } from '../../../kube/manifest-source.ts';
+import { asMap, fieldAt, isMap, type JsonMap } from '../../../model/json-value.ts';
 
 export type ValuePath = readonly string[];
 

@@ -2,13 +2,6 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { assignments, replaces } from '../../../kube/helm/chart-values.ts';
-import { type ChartOrigin, chartOriginOf, objectName } from '../../../kube/manifest-source.ts';
-import { asList, asMap, canonicalJson, fieldAt, type JsonMap } from '../../../model/json-value.ts';
-import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import { replicasOf } from '../../../model/kube/workload.ts';
-import { type Snippet, yaml } from '../../../model/verdict/fix.ts';
-import { readYamlOrEmpty } from '../../../platform/input-text.ts';
-import type { SpreadGoal } from '../../../remedy/goal.ts';
 import {
   assignedValue,
   keyOfPath,
@@ -16,7 +9,14 @@ import {
   parseValues,
   pathOfKey,
   withValue,
-} from '../../../source/gitops/values.ts';
+} from '../../../kube/helm/values-tree.ts';
+import { type ChartOrigin, chartOriginOf, objectName } from '../../../kube/manifest-source.ts';
+import { asList, asMap, canonicalJson, fieldAt, type JsonMap } from '../../../model/json-value.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { replicasOf } from '../../../model/kube/workload.ts';
+import { type Snippet, yaml } from '../../../model/verdict/fix.ts';
+import { readYamlOrEmpty } from '../../../platform/input-text.ts';
+import type { SpreadGoal } from '../../../remedy/goal.ts';
 import type { Server } from '../../../source/server/server.ts';
 import { alignment } from '../../alignment.ts';
 import { limitsBudget } from '../../goals/placement.ts';

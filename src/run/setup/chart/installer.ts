@@ -1,5 +1,6 @@
 import { reportedFailureKind } from '../../../expectations/start-timeouts.ts';
 import { hookEvents } from '../../../kube/helm/chart-hooks.ts';
+import { rememberChartOrigins } from '../../../kube/helm/chart-origin.ts';
 import { type HelmResult, networkTrouble } from '../../../kube/helm/helm-program.ts';
 import { templateWithLookup } from '../../../kube/helm/lookup-api.ts';
 import {
@@ -13,7 +14,6 @@ import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { waitFor } from '../../../platform/wait.ts';
-import { rememberChartOrigins } from '../../../source/helm/chart-origin.ts';
 import { chartError, type RenderedChart, renderedChart } from '../../../source/render/chart.ts';
 import { type ChartContext, hookFailure, watchBlockedPods } from './hooks.ts';
 import { runWithWait } from './readiness-wait.ts';

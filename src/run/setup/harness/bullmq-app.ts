@@ -1,8 +1,8 @@
 import { gzipSync } from 'node:zlib';
+import type { ProgramSearch } from '../../../kube/kustomize/program.ts';
 import { clientLibraries } from '../../../model/client/catalogue.ts';
 import { asList, asMap, changeAt } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import type { ProgramSearch } from '../../../source/render/kustomize-program.ts';
 import { clientFolder, type PackageContext } from '../../client-package/client-package.ts';
 import { packLibrary } from '../../client-package/node-package.ts';
 import { appFiles } from '../../client-package/script-files.ts';

@@ -1,5 +1,5 @@
+import type { ProgramSearch } from '../../../kube/kustomize/program.ts';
 import { serversIn } from '../../../source/parts/redis-service.ts';
-import type { ProgramSearch } from '../../../source/render/kustomize-program.ts';
 import type { Setup } from '../../../source/setup.ts';
 import type { Where } from '../../../source/source.ts';
 import type { PreparedStep } from '../../../source/step.ts';

@@ -1,12 +1,12 @@
 import { posix } from 'node:path';
 import type { ReleaseAction } from '../../../kube/helm/release.ts';
+import { withValue } from '../../../kube/helm/values-tree.ts';
 import { parseDurationMs } from '../../../model/duration.ts';
 import { asList, asMap, asText, fieldAt, type JsonMap } from '../../../model/json-value.ts';
 import { sha256 } from '../../../platform/sha256.ts';
 import type { DeclaredRelease } from '../declared-release.ts';
 import type { Reading } from '../reading.ts';
 import { type Declaration, isKind, nameOf, type Repository } from '../repository.ts';
-import { withValue } from '../values.ts';
 import { readChart } from './chart.ts';
 import { deployed, withBuiltApplier } from './deployed.ts';
 import { Layout, namespaceOn } from './layout.ts';

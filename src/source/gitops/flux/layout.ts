@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
+import { kustomizationNames } from '../../../kube/kustomize/words.ts';
 import { asList, asMap, asText } from '../../../model/json-value.ts';
-import { kustomizationNames } from '../../render/kustomize-words.ts';
 import { type Declaration, foldersAbove, type Repository } from '../repository.ts';
 
 export const fluxKustomizationGroup = 'kustomize.toolkit.fluxcd.io';

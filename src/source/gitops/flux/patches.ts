@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { asList, asMap, asText, isMap, type JsonMap } from '../../../model/json-value.ts';
 import { parseYaml, type YamlPath } from '../../../model/yaml/document.ts';
-import { goPattern } from '../../go-pattern.ts';
+import { goPattern } from '../../../platform/go-pattern.ts';
 import { type Declaration, nameOf, type Repository } from '../repository.ts';
 import { Layout, type Route } from './layout.ts';
 

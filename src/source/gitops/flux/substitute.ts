@@ -1,4 +1,4 @@
-import { parseValues } from '../values.ts';
+import { parseValues } from '../../../kube/helm/values-tree.ts';
 
 /** The value of a variable, whose expression may have a default; null when it is not set. */
 export type Lookup = (name: string, hasDefault: boolean) => string | null;

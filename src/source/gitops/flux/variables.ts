@@ -1,9 +1,9 @@
+import { mapTexts } from '../../../kube/helm/values-tree.ts';
 import type { Position } from '../../../model/errors.ts';
 import { asList, asMap, type JsonMap } from '../../../model/json-value.ts';
 import { fileAndLine } from '../declared-release.ts';
 import type { Reading } from '../reading.ts';
 import { type Declaration, nameOf } from '../repository.ts';
-import { mapTexts } from '../values.ts';
 import { routesOf, withBuiltApplier } from './deployed.ts';
 import { namespaceOn, type Route } from './layout.ts';
 import { findData } from './references.ts';

@@ -10,8 +10,8 @@ import { lint } from '../../../../src/lint/lint.ts';
 import { valueAt } from '../../../../src/model/json-value.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
-import { releaseRemarks } from '../../../../src/source/helm/render-plan-chart.ts';
 import { planFrom } from '../../../../src/source/plan-from.ts';
+import { releaseRemarks } from '../../../../src/source/render/chart.ts';
 import {
   checkoutOf,
   dataObject,

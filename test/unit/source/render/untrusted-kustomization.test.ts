@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Renderer } from '../../../../src/init/search/renderer.ts';
 import { withConfinedSchemas } from '../../../../src/kube/helm/schema-references.ts';
+import { rendersCharts } from '../../../../src/kube/kustomize/tree.ts';
 import { findOnPath } from '../../../../src/platform/find-on-path.ts';
 import { runOrThrow } from '../../../../src/platform/process.ts';
 import { withoutInputs } from '../../../../src/platform/program-error.ts';
 import { renderChart } from '../../../../src/source/render/chart.ts';
-import { rendersCharts } from '../../../../src/source/render/kustomize-tree.ts';
 import { loadManifests } from '../../../../src/source/render/manifests.ts';
 import { configMap, folderOf } from '../../kube/manifest-files.ts';
 

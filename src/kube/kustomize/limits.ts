@@ -8,7 +8,7 @@ import { asList, type JsonMap } from '../../model/json-value.ts';
 import { parseYaml } from '../../model/yaml/document.ts';
 import { confinedPath } from '../../platform/confined-path.ts';
 import { readYamlOrEmpty, tooLarge } from '../../platform/input-text.ts';
-import { fieldsOf, pathFields, referencesOf } from './kustomize-tree.ts';
+import { fieldsOf, pathFields, referencesOf } from './tree.ts';
 
 /**
  * Checks the local YAML that a build would read, at any depth. Other mistakes are left for kustomize

@@ -1,24 +1,24 @@
 import { join } from 'node:path';
-import { byHooks } from '../../kube/helm/chart-hooks.ts';
-import { assignments, unescaped } from '../../kube/helm/chart-values.ts';
-import type { Helm } from '../../kube/helm/helm-program.ts';
-import { runOnChart } from '../../kube/helm/release.ts';
-import {
-  type ChartOrigin,
-  positionOf,
-  rememberChartOrigin,
-  type ValueChanges,
-} from '../../kube/manifest-source.ts';
-import { parseManifests } from '../../kube/manifest-text.ts';
 import { UsageError } from '../../model/errors.ts';
 import { fieldAt, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { parseYaml } from '../../model/yaml/document.ts';
 import { pathKind, readTextOrNull } from '../../platform/files.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
-import { parseValues } from '../gitops/values.ts';
+import {
+  type ChartOrigin,
+  positionOf,
+  rememberChartOrigin,
+  type ValueChanges,
+} from '../manifest-source.ts';
+import { parseManifests } from '../manifest-text.ts';
 import { chartContent, defaultsIn } from './chart-content.ts';
+import { byHooks } from './chart-hooks.ts';
+import { assignments, unescaped } from './chart-values.ts';
+import type { Helm } from './helm-program.ts';
+import { runOnChart } from './release.ts';
 import { templateLineOf } from './template-line.ts';
+import { parseValues } from './values-tree.ts';
 
 type Rendered = ChartOrigin['release'];
 

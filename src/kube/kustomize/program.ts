@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { describeError, InfrastructureError } from '../../model/errors.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { cacheDir } from '../../platform/state-dir.ts';
-import { downloadKustomize, type KustomizeDownload } from './kustomize-download.ts';
+import { downloadKustomize, type KustomizeDownload } from './download.ts';
 
 /** A program that builds kustomizations, with the arguments that come before the folder. */
 interface KustomizeProgram {

@@ -1,12 +1,12 @@
 /** Finds the texts and the values that can bear on what one of a chart's templates renders. */
 
 import { parseDocument } from 'yaml';
-import type { FileTexts } from '../../kube/helm/chart-files.ts';
-import { chartOriginOf } from '../../kube/manifest-source.ts';
 import { asMap, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { leavesOf } from '../gitops/values.ts';
-import { textsIn } from '../select/object-facts.ts';
+import { textsIn } from '../../source/select/object-facts.ts';
+import { chartOriginOf } from '../manifest-source.ts';
+import type { FileTexts } from './chart-files.ts';
+import { leavesOf } from './values-tree.ts';
 
 /** A named template or a file whose name is computed may be any. */
 const computesName = /\b(include|template)\s+(?!["`\s]|\(\s*print\s+\S*BasePath\s+"[^"]+"\s*\))/;

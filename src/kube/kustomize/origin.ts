@@ -1,10 +1,10 @@
 /** Finds the file and line behind a field that kustomize built. The built value chooses among the pieces. */
 import { isAbsolute, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { type KustomizeOrigin, rememberKustomizeOrigin } from '../../kube/manifest-source.ts';
 import { asList, asMap, fieldAt, isMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
+import { type KustomizeOrigin, rememberKustomizeOrigin } from '../manifest-source.ts';
 import {
   kustomizationIn,
   type Piece,
@@ -12,7 +12,7 @@ import {
   pieceFinder,
   type ReadText,
   textOf,
-} from './kustomize-pieces.ts';
+} from './pieces.ts';
 
 /** The lists of a pod that a strategic merge joins item by item. */
 export const mergeKeys: ReadonlyMap<unknown, string> = new Map([

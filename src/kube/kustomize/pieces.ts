@@ -4,13 +4,13 @@
  */
 import { readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { isFile } from '../../kube/place.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asList, asMap, asText, fieldAt, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { parseYaml, type YamlDocument, type YamlPath } from '../../model/yaml/document.ts';
-import { goPattern } from '../go-pattern.ts';
-import { kustomizationNames, withoutHash } from './kustomize-words.ts';
+import { goPattern } from '../../platform/go-pattern.ts';
+import { isFile } from '../place.ts';
+import { kustomizationNames, withoutHash } from './words.ts';
 
 /** A value in a YAML text. */
 export interface YamlLocation {

@@ -5,12 +5,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { downloadKustomize, kustomizeVersion } from '../../../../src/kube/kustomize/download.ts';
 import { InfrastructureError } from '../../../../src/model/errors.ts';
-import {
-  downloadKustomize,
-  kustomizeVersion,
-} from '../../../../src/source/render/kustomize-download.ts';
-import { folderOf } from '../../kube/manifest-files.ts';
+import { folderOf } from '../manifest-files.ts';
 
 /**
  * Goal: only the archive that is known is unpacked. Method: a release server on loopback; how a

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { templateLineOf } from '../../../../src/source/helm/template-line.ts';
+import { templateLineOf } from '../../../../src/kube/helm/template-line.ts';
 
 const linesOf = (template: readonly string[], rendered: readonly string[]) =>
   rendered.map((_, index) => templateLineOf(template.join('\n'), rendered, index));

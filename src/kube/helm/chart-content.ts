@@ -1,10 +1,10 @@
 /** The defaults and templates of a chart and its subcharts, from a folder or an archive. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { readChartArchive } from '../../kube/helm/chart-archive.ts';
-import type { FetchedChart } from '../../kube/helm/chart-source.ts';
 import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
-import { parseValues } from '../gitops/values.ts';
+import { readChartArchive } from './chart-archive.ts';
+import type { FetchedChart } from './chart-source.ts';
+import { parseValues } from './values-tree.ts';
 
 /** By their paths from the chart's folder. */
 export type ChartContent = ReadonlyMap<string, () => Buffer>;

@@ -1,7 +1,7 @@
-import { keyExcess, listItems, unescaped } from '../../kube/helm/chart-values.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asList, asMap, isMap, type JsonMap } from '../../model/json-value.ts';
 import { parseYaml, type YamlPath } from '../../model/yaml/document.ts';
+import { keyExcess, listItems, unescaped } from './chart-values.ts';
 
 /** Helm refuses a larger index too. */
 const maxIndex = 65_536;

@@ -4,7 +4,7 @@ import { asList, asMap, isMap, type JsonMap, valuesAt } from '../../model/json-v
 import { parseYaml } from '../../model/yaml/document.ts';
 import { pathKind } from '../../platform/files.ts';
 import { readYamlOrEmpty } from '../../platform/input-text.ts';
-import { kustomizationNames } from './kustomize-words.ts';
+import { kustomizationNames } from './words.ts';
 
 /** A path that a kustomization makes kustomize read. */
 export interface KustomizeReference {
