@@ -1,10 +1,9 @@
 /** The required check, which the Action, the commands and the API share. */
 
 import { UsageError } from '../model/errors.ts';
-import type { Plan } from '../model/plan.ts';
+import { hasUpgrade, type Plan } from '../model/plan.ts';
 import { firstFew } from '../model/text/quantity.ts';
 import { refuseSharedCluster } from '../run/jobs/capacity.ts';
-import { hasUpgrade } from '../source/upgrade/upgraded-plan.ts';
 import { openRuns, type RunsOptions } from '../trials/runs.ts';
 import type { Change } from './change.ts';
 import { writeChangePage } from './change-page.ts';

@@ -1,6 +1,7 @@
 /** The last screen of `fix`. */
 
 import { join, relative, resolve } from 'node:path';
+import { needsNewClaims } from '../kube/hardened.ts';
 import { shellWord } from '../model/text/shell-word.ts';
 import { answerLabels } from '../report/answers/answers.ts';
 import { briefFile } from '../report/brief.ts';
@@ -9,7 +10,6 @@ import { diagnosticLines } from '../report/text/diagnostics-text.ts';
 import { fixLines, placeText } from '../report/text/fix-text.ts';
 import { plural } from '../report/text/plural.ts';
 import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
-import { needsNewClaims } from '../source/parts/hardened.ts';
 import type {
   FixChange,
   FixPatch,

@@ -1,10 +1,11 @@
 /** What the nightly adds to a plan, so that it can fail for a lost node. */
+
+import { spreadKeysOf } from '../kube/pod-template.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import { dataServerOf } from '../source/parts/declared-servers.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import { nodesNeeded } from '../source/scheduling/unschedulable.ts';
-import { spreadKeysOf } from '../source/server/facts.ts';
 
 /** Inputs of the Action; one that the plan already meets is left out. */
 export interface NightlyInputs {

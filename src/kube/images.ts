@@ -120,3 +120,12 @@ function targetOf(to: string, from: ImageName, image: ImageName): string {
     !isProgramPath(to) && !tag && !digest && !from.tag && !from.digest && image.tag !== null;
   return keepTag ? `${to}:${image.tag}` : to;
 }
+
+export function isPullSecret({ kind, type }: KubeObject): boolean {
+  return kind === 'Secret' && /^kubernetes\.io\/docker(cfg|configjson)$/.test(String(type));
+}
+
+/** The default port of redis_exporter (Prometheus, "Default port allocations"). */
+export const exporterPort = 9121;
+
+export const exporterImage = /(^|\/)(redis|valkey)[-_]exporter(:|@|$)/;

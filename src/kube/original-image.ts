@@ -1,4 +1,5 @@
 /** Which public image is behind a mirror's copy or a withdrawn tag. Pure. */
+
 import { asList, asMap, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { isProgramPath, parseImageName } from './image-name.ts';
@@ -128,4 +129,9 @@ export function allImagesOf(objects: readonly KubeObject[]): ReadonlySet<string>
     });
   }
   return images;
+}
+
+/** Whether the image's entry point only starts the server, in /data. */
+export function isPlainImage(image: string): boolean {
+  return /^(redis|valkey\/valkey)$/.test(publicRepository(image) ?? '');
 }

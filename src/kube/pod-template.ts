@@ -1,5 +1,6 @@
 import { asList, asMap, changeAt, isMap, type JsonMap, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
+import { plainWord } from '../model/text/shell-word.ts';
 
 /** Where each kind has its pod template (metadata and spec); `[]` for a Pod itself. */
 const templatePaths: readonly (readonly string[])[] = [
@@ -51,4 +52,11 @@ export function withImages(object: KubeObject, change: (image: string) => string
 function withImage(container: unknown, change: (image: string) => string): unknown {
   if (!isMap(container) || typeof container.image !== 'string') return container;
   return { ...container, image: change(container.image) };
+}
+
+export function spreadKeysOf(pod: JsonMap): readonly string[] {
+  const terms = Object.values(asMap(valueAt(pod, ['affinity', 'podAntiAffinity']))).flatMap(asList);
+  return [...asList(pod.topologySpreadConstraints), ...terms]
+    .map((one) => asMap(asMap(one).podAffinityTerm ?? one))
+    .flatMap(({ topologyKey }) => plainWord(topologyKey) ?? []);
 }

@@ -2,12 +2,12 @@
 
 import { posix } from 'node:path';
 import { claimTemplateNames, namedClaims } from '../kube/claims.ts';
+import { declaredPodNames } from '../kube/declared-pods.ts';
 import { chartOriginOf, objectName } from '../kube/manifest-source.ts';
 import { containersIn } from '../kube/resolved/containers.ts';
 import { mountAt, mountsOf } from '../kube/resolved/mounts.ts';
 import { groupByEach } from '../model/collections.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { declaredPodNames } from '../source/parts/declared-pods.ts';
 import { dataFolderOf } from '../source/server/server.ts';
 import type { LintedRelease, Predecessors } from './rule.ts';
 import { claimMounts } from './rules/claims.ts';

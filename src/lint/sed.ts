@@ -1,4 +1,4 @@
-import { computed } from '../source/server/shell.ts';
+import { computed } from '../model/text/shell.ts';
 
 const command = /^(?:\/((?:[^/\\]|\\.)*)\/\s*)?s([^\w\s\\])(.*)$/;
 const classes: Readonly<Record<string, string>> = {

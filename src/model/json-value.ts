@@ -87,3 +87,9 @@ export function valuesAt(value: unknown, key: RegExp): string[] {
     key.test(name) && inner ? [inner].flat().map(String) : valuesAt(inner, key),
   );
 }
+
+/** Every text within a value, however deep. */
+export function textsIn(value: unknown): string[] {
+  if (typeof value === 'string') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
+}

@@ -78,3 +78,9 @@ export const chartSettings = [
 export function hasChart({ chart, steps = [] }: Pick<SetupPlan, 'chart' | 'steps'>): boolean {
   return chart !== null || steps.some((step) => step.chart !== undefined);
 }
+
+/** Whether the plan names a set-up to roll out. */
+export function hasUpgrade({ faults }: Plan): boolean {
+  const { toManifests, toChart, toChartVersion, toValues, toSet, toSteps } = faults;
+  return (toManifests ?? toChart ?? toChartVersion ?? toValues ?? toSet ?? toSteps) !== undefined;
+}

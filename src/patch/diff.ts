@@ -1,13 +1,12 @@
 import { textsByKey } from '../kube/resolved/objects.ts';
 import { cachedByObject } from '../model/collections.ts';
-import { asMap } from '../model/json-value.ts';
+import { asMap, textsIn } from '../model/json-value.ts';
 import { cachedByText } from '../model/text/text-cache.ts';
 import { documentTexts } from '../model/yaml/document.ts';
 import { exceptOwnWords } from '../redact/own-words.ts';
 import type { Redact } from '../redact/redact.ts';
 import { isSecretLine, secretNodes } from '../redact/secret-lines.ts';
 import type { SplitSource } from '../source/select/left-out.ts';
-import { textsIn } from '../source/select/object-facts.ts';
 import { alignment } from './alignment.ts';
 import type { FileChange } from './ports.ts';
 import { documentsOf, rootsOf } from './yaml-edit.ts';

@@ -5,10 +5,10 @@ import {
   suggestsSecret,
   unescaped,
 } from '../kube/helm/chart-values.ts';
+import { textsIn } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import { redactionMark } from '../model/text/hidden-values.ts';
-import { textsIn } from '../source/select/object-facts.ts';
 import { filterOf } from './filter.ts';
 import { hideProbeSecrets } from './probe-secrets.ts';
 import type { Redact } from './redact.ts';

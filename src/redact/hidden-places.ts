@@ -3,12 +3,12 @@
 import { imagesOf } from '../kube/pod-template.ts';
 import type { Origin } from '../kube/resolved/origin.ts';
 import { isCustomResource } from '../kube/scope.ts';
-import { asList, asMap, isMap, type JsonMap } from '../model/json-value.ts';
+import { asList, asMap, isMap, type JsonMap, textsIn } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { hideUrlSecrets, redactionMark } from '../model/text/hidden-values.ts';
 import type { YamlPath } from '../model/yaml/document.ts';
 import { routingOf } from '../source/routes/routing.ts';
-import { redisWord, textsIn } from '../source/select/object-facts.ts';
+import { redisWord } from '../source/server/signs.ts';
 import { minLiteralLength } from './matcher.ts';
 import { publicIds } from './random-tokens.ts';
 import { isToolObject, type RedisParts, redisPartsOf } from './redis-parts.ts';

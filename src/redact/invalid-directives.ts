@@ -2,8 +2,8 @@
 import { ofModule } from '../expectations/image-modules.ts';
 import { redactionMark } from '../model/text/hidden-values.ts';
 import { secretSetting } from '../model/text/password-names.ts';
+import { isDirective, meantDirective } from '../redis/directive-names.ts';
 import { knownAclWord } from '../redis/versions.ts';
-import { isDirective, meantDirective } from '../source/server/directive-names.ts';
 import type { Server } from '../source/server/server.ts';
 import { directiveIn, wordsOf } from '../source/server/settings.ts';
 import { fileAt } from '../source/server/trace.ts';

@@ -2,7 +2,7 @@
 
 import { isRedisError } from '../expectations/workloads/redis-error.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { redisWord } from '../source/select/object-facts.ts';
+import { redisWord } from '../source/server/signs.ts';
 import { type HiddenPlace, type Judged, judgeValues } from './hidden-places.ts';
 import { minLiteralLength } from './matcher.ts';
 import { isProgramFile, isSecretName, type Known, shownValue } from './shown-values.ts';

@@ -1,14 +1,14 @@
 /** Which containers and files are Redis's own or the tool's. All others count as an app's. */
 
+import { isBatch } from '../kube/object-facts.ts';
 import { type Container, containersOf } from '../kube/resolved/pod.ts';
 import { asMap, type JsonMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
+import { isCommonDirective } from '../redis/directive-names.ts';
 import { declaredServer } from '../source/parts/declared-servers.ts';
 import { markedPart } from '../source/parts/redis-service.ts';
 import { isProxyProgram } from '../source/routes/proxy-program.ts';
-import { isBatch } from '../source/select/object-facts.ts';
 import { administration, clientProgram } from '../source/select/supporting-workloads.ts';
-import { isCommonDirective } from '../source/server/directive-names.ts';
 import { type Server, serversOf } from '../source/server/server.ts';
 import { commandOf, isSentinelConfig, namedFiles } from '../source/server/texts.ts';
 

@@ -1,3 +1,4 @@
+import { blockingAt } from '../kube/blocking-policy.ts';
 import { placeOf } from '../kube/place.ts';
 import { indexOf, indexSource, isWorkload, podSpecOf } from '../kube/resolved/objects.ts';
 import type { BlockedLink, DeclaredFacts, PodFeature } from '../model/event/places.ts';
@@ -6,7 +7,6 @@ import type { KubeObject } from '../model/kube/kube-object.ts';
 import { busOffset } from '../redis/address.ts';
 import { behind, proxyService } from './parts/services/proxy.ts';
 import { serversUnderTest } from './places.ts';
-import { blockingAt } from './select/blocking-policy.ts';
 import { hasWord, podTexts } from './select/pod-texts.ts';
 import { supportingWorkloads } from './select/supporting-workloads.ts';
 import { likelyNumber } from './server/likely.ts';

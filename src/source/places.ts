@@ -13,12 +13,12 @@ import { asMap, fieldAt, valueAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { serviceSelects } from '../model/kube/label-selector.ts';
 import type { Place } from '../model/verdict/fix.ts';
+import { isDirective } from '../redis/directive-names.ts';
 import { exporterPorts } from './parts/exporters.ts';
 import { partLabel } from './parts/part.ts';
 import { roleServices } from './parts/services/role-services.ts';
 import { workloadsOf } from './parts/wanted-pods.ts';
 import { crlfFiles } from './render/crlf-scripts.ts';
-import { isDirective } from './server/directive-names.ts';
 import { spelledOut } from './server/likely.ts';
 import {
   addressRewrites,

@@ -4,7 +4,7 @@ import type { ProgramSearch } from '../kube/kustomize/program.ts';
 import { addRunLabels, namespaceOf } from '../kube/labels.ts';
 import { observerManifests } from '../kube/shipped.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import type { AwaitedObject, Plan, SetupStep } from '../model/plan.ts';
+import { type AwaitedObject, hasUpgrade, type Plan, type SetupStep } from '../model/plan.ts';
 import type { Remark } from '../model/remark.ts';
 import { usualCondition } from '../plan/codec/setup-steps.ts';
 import { renderPlanChart } from './helm/render-plan-chart.ts';
@@ -15,7 +15,6 @@ import { refuseOnlyDragonfly } from './server/unsupported.ts';
 import type { Setup } from './setup.ts';
 import { manifestsOf, type Where } from './source.ts';
 import type { PreparedStep, StepChart } from './step.ts';
-import { hasUpgrade } from './upgrade/upgraded-plan.ts';
 
 interface Loaded {
   readonly objects: readonly KubeObject[];

@@ -3,13 +3,13 @@ import { type KubeObject, sortedByName } from '../model/kube/kube-object.ts';
 import { matchesSelector, serviceSelects } from '../model/kube/label-selector.ts';
 import type { ServerFacts } from '../model/server-facts.ts';
 import type { ReportedSettings } from '../model/setting-rules.ts';
+import { plainWord } from '../model/text/shell-word.ts';
 import { exporterPorts } from './parts/exporters.ts';
 import { serversUnderTest } from './places.ts';
 import { factsOf } from './server/facts.ts';
 import { monitoredHosts, serviceHosts } from './server/monitored-services.ts';
 import { evictionPolicy, persistenceOf } from './server/persistence.ts';
 import { dataFolderOf, type Server } from './server/server.ts';
-import { plainWord } from './server/start-facts.ts';
 import { imageVersionOf } from './server/version.ts';
 import type { Setup } from './setup.ts';
 

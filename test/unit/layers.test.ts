@@ -423,7 +423,7 @@ test("only kube/resolved/ reads a container's variables and mounts", () => {
     'run/setup/harness/generator-job.ts',
     'run/setup/harness/own-app.ts',
     'run/undo/redis-keys.ts',
-    'source/login/secret.ts',
+    'kube/secret.ts',
     'source/render/unread-fields.ts',
     'source/scheduling/lower-requests.ts',
   ];

@@ -20,8 +20,8 @@ import { showsSecret } from '../../patch/diff.ts';
 import { differences } from '../../patch/side-effects.ts';
 import { hiding } from '../../redact/filter.ts';
 import { secretNodes } from '../../redact/secret-lines.ts';
+import { isCommonDirective, isDirective } from '../../redis/directive-names.ts';
 import { allObjects } from '../../source/select/left-out.ts';
-import { isCommonDirective, isDirective } from '../../source/server/directive-names.ts';
 import type { Source } from '../../source/source.ts';
 import type { ChangeFinding, Difference } from '../result.ts';
 

@@ -11,7 +11,7 @@ import { isEncryptedSecret } from '../../kube/resolved/declared-secrets.ts';
 import type { LintSource } from '../../lint/lint.ts';
 import { blockedRoutes } from '../../lint/rules/lost-access.ts';
 import { subjectsOf } from '../../lint/subject.ts';
-import { asMap } from '../../model/json-value.ts';
+import { asMap, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isShipped, type Plan } from '../../model/plan.ts';
 import { isReleaseFile } from '../../model/release-file.ts';
@@ -26,7 +26,6 @@ import {
   relatedLeftOut,
   type SplitSource,
 } from '../../source/select/left-out.ts';
-import { textsIn } from '../../source/select/object-facts.ts';
 import { bringsOperator } from '../../source/select/select-redis.ts';
 import { clusterReads } from './cluster-reads.ts';
 import { withoutIdleLabels } from './idle-labels.ts';

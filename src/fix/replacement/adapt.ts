@@ -1,9 +1,9 @@
 /** Edits the text of a shipped hardened set-up, so that its comments stay. */
 import { Document, isNode, isScalar, parseAllDocuments, visit } from 'yaml';
+import { needsNewClaims } from '../../kube/hardened.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { type JsonMap, merged } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { needsNewClaims } from '../../source/parts/hardened.ts';
 import type { Memory } from './settings.ts';
 
 /** Only the new pods have this label, so no new Service leads to an old pod. */

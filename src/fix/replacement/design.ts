@@ -2,17 +2,17 @@
 
 import { directionsOf } from '../../kube/egress.ts';
 import { parseManifests } from '../../kube/manifest-text.ts';
+import { isPlainImage } from '../../kube/original-image.ts';
 import { findingKeys } from '../../lint/proposals.ts';
 import { type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { plainWord } from '../../model/text/shell-word.ts';
 import type { Side } from '../../patch/migration/servers.ts';
 import type { Redact } from '../../redact/redact.ts';
 import { monitoredNames } from '../../source/routes/master-names.ts';
 import { routingOf } from '../../source/routes/routing.ts';
-import { isPlainImage } from '../../source/server/images.ts';
 import { spelledPasswords } from '../../source/server/passwords.ts';
 import { redisPort, sentinelPort } from '../../source/server/signs.ts';
-import { plainWord } from '../../source/server/start-facts.ts';
 import { imageVersionOf, isAtLeast } from '../../source/server/version.ts';
 import { type Adaptation, adapted, configName, ownLabel } from './adapt.ts';
 import { cautionsOn, clientsOfRemoved, droppedParts, notesOn } from './differences.ts';

@@ -2,6 +2,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { routeText, triedClients } from '../../checker/applications/routes.ts';
+import { needsNewClaims } from '../../kube/hardened.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { shippedText } from '../../kube/shipped.ts';
 import { stateOf } from '../../model/application/routes.ts';
@@ -14,7 +15,6 @@ import { migrationMarkdown } from '../../patch/migration/text.ts';
 import { emptySource } from '../../plan/plan-source.ts';
 import { newMarkedFolder } from '../../platform/private-folder.ts';
 import { hiding } from '../../redact/filter.ts';
-import { needsNewClaims } from '../../source/parts/hardened.ts';
 import { planFrom } from '../../source/plan-from.ts';
 import { allObjects } from '../../source/select/left-out.ts';
 import { readEvents } from '../../stored/stored-evidence.ts';

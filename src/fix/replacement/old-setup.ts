@@ -1,6 +1,8 @@
 /** What a replacement takes over from the user's set-up, and what it cannot. */
 
 import { isMasterServiceName } from '../../expectations/master-service.ts';
+import { isHardened } from '../../kube/hardened.ts';
+import { declaredPorts, selectedBy } from '../../kube/pod-selectors.ts';
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { isHeadless, portNumber, portsOf, serviceSpecOf } from '../../kube/service-ports.ts';
 import { subjectsOf } from '../../lint/subject.ts';
@@ -11,11 +13,9 @@ import { hiddenPlaces } from '../../redact/hidden-places.ts';
 import type { Redact } from '../../redact/redact.ts';
 import { busOffset } from '../../redis/address.ts';
 import { declaredSentinel, declaredServer } from '../../source/parts/declared-servers.ts';
-import { isHardened } from '../../source/parts/hardened.ts';
 import { governingObjects, selectorOf } from '../../source/select/attached-objects.ts';
 import { indexWhole } from '../../source/select/left-out.ts';
 import { namedObjects } from '../../source/select/named-objects.ts';
-import { declaredPorts, selectedBy } from '../../source/select/pod-selectors.ts';
 import { supportingWorkloads } from '../../source/select/supporting-workloads.ts';
 import { likelyValue } from '../../source/server/likely.ts';
 import { serversOf } from '../../source/server/server.ts';

@@ -3,6 +3,7 @@
 import { join, resolve } from 'node:path';
 import { fetchChart, withDependencies } from '../../kube/helm/chart-source.ts';
 import { objectName } from '../../kube/manifest-source.ts';
+import { withSurgePod } from '../../kube/surge.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, SetupStep } from '../../model/plan.ts';
@@ -21,7 +22,6 @@ import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { planFrom } from '../../source/plan-from.ts';
 import { renderChart } from '../../source/render/chart.ts';
 import { outsideReference } from '../../source/render/outside-references.ts';
-import { withSurgePod } from '../../source/scheduling/rollout.ts';
 import { nodesNeeded } from '../../source/scheduling/unschedulable.ts';
 import { selectionRemarks } from '../../source/select/plan-selection.ts';
 import { bringsOperator } from '../../source/select/select-redis.ts';

@@ -1,6 +1,6 @@
 /** The Helm releases in scripts and in Terraform, as far as their text tells. Nothing is run. */
 import { parseArgs } from 'node:util';
-import { parseShell } from '../../source/server/shell.ts';
+import { parseShell } from '../../model/text/shell.ts';
 
 /** Each text is as written, so it may hold a variable or a login. */
 export interface HelmInstall {

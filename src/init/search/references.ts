@@ -1,11 +1,11 @@
+import { accountOf } from '../../kube/accounts.ts';
 import { eachOnce } from '../../kube/manifest-text.ts';
+import { podLabelsOf } from '../../kube/object-facts.ts';
 import { isWorkload } from '../../kube/resolved/objects.ts';
 import { asList, asMap, asText } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { hasLabels } from '../../model/kube/label-selector.ts';
-import { accountOf } from '../../source/select/accounts.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
-import { podLabelsOf } from '../../source/select/object-facts.ts';
 import { serversOf } from '../../source/server/server.ts';
 import { type FoundSetup, foldersAround, placeOf, withAdvice } from './found.ts';
 import { areSame, Nearest, type Place } from './nearest.ts';

@@ -1,6 +1,7 @@
 /** Which objects of the input are the chosen Redis, and which of those its operator makes. Pure. */
 
 import { objectName } from '../../kube/manifest-source.ts';
+import { groupOf } from '../../kube/object-facts.ts';
 import { imagesOf } from '../../kube/pod-template.ts';
 import { isWorkload } from '../../kube/resolved/objects.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -10,8 +11,8 @@ import { shellWord } from '../../model/text/shell-word.ts';
 import { separateSetups } from '../../source/parts/declared-setups.ts';
 import { operatorsIn } from '../../source/parts/operators.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
-import { groupOf, redisWord } from '../../source/select/object-facts.ts';
 import { isRedisResource, selectRedis } from '../../source/select/select-redis.ts';
+import { redisWord } from '../../source/server/signs.ts';
 import { refuseUnsupported } from '../../source/server/unsupported.ts';
 import { declaredObjects, ownersOf } from './declared-objects.ts';
 

@@ -1,5 +1,6 @@
 /** What production's Redis may depend on, and the input does not show. Pure. */
 
+import { accountOf, rulesOf } from '../../kube/accounts.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import { indexOf, podSpecOf } from '../../kube/resolved/objects.ts';
@@ -7,7 +8,6 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redisPartsOf } from '../../redact/redis-parts.ts';
 import { separateSetups } from '../../source/parts/declared-setups.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
-import { accountOf, rulesOf } from '../../source/select/accounts.ts';
 import { apiCall } from '../../source/select/named-objects.ts';
 import { podTexts } from '../../source/select/pod-texts.ts';
 import { ownersOf } from './declared-objects.ts';

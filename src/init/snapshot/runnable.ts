@@ -1,5 +1,6 @@
 /** Changes to the deployed pods, without which they would not start in a fresh cluster. Pure. */
 
+import { exporterImage } from '../../kube/images.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { containersIn, type DeclaredContainer } from '../../kube/resolved/containers.ts';
@@ -9,7 +10,6 @@ import { changeAt, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redisPartsOf } from '../../redact/redis-parts.ts';
 import { isProgramFile } from '../../redact/shown-values.ts';
-import { exporterImage } from '../../source/server/signs.ts';
 import { without } from './declared-objects.ts';
 import { withoutHiddenValues } from './hidden-values.ts';
 import { withPasswordTokens } from './passwords.ts';

@@ -1,21 +1,20 @@
 /** From a rendering or the export of a namespace to objects that are fit to commit. Pure. */
 
 import { objectName } from '../../kube/manifest-source.ts';
-import { asMap } from '../../model/json-value.ts';
+import {
+  howToCheckChanges,
+  leftOutContainersAnnotation,
+  uncheckedChangesAnnotation,
+} from '../../kube/snapshot-annotations.ts';
+import { asMap, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { separateSetups } from '../../source/parts/declared-setups.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import type { Client, Routing } from '../../source/routes/route.ts';
-import { textsIn } from '../../source/select/object-facts.ts';
 import { hasWord } from '../../source/select/pod-texts.ts';
 import { spelledPasswords } from '../../source/server/passwords.ts';
 import { withoutComments } from '../../source/server/texts.ts';
-import {
-  howToCheckChanges,
-  leftOutContainersAnnotation,
-  uncheckedChangesAnnotation,
-} from '../../source/snapshot-remarks.ts';
 import { secretUses } from '../../source/stand-ins/secret-uses.ts';
 import { chooseSetup, selectSetup } from './choose-setup.ts';
 import { keepsRoutes, routeObjects, routesKey, routingBeside } from './clients.ts';

@@ -1,9 +1,8 @@
 /** Finds the texts and the values that can bear on what one of a chart's templates renders. */
 
 import { parseDocument } from 'yaml';
-import { asMap, isMap } from '../../model/json-value.ts';
+import { asMap, isMap, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { textsIn } from '../../source/select/object-facts.ts';
 import { chartOriginOf } from '../manifest-source.ts';
 import type { FileTexts } from './chart-files.ts';
 import { leavesOf } from './values-tree.ts';

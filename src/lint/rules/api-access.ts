@@ -1,11 +1,12 @@
 /** The way from the pods that keep a Redis working to the Kubernetes API. */
+
+import { mayWrite } from '../../kube/accounts.ts';
+import { blockingApiServer } from '../../kube/blocking-policy.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { indexSource, podSpecOf } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { cachedByObject } from '../../model/collections.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { mayWrite } from '../../source/select/accounts.ts';
-import { blockingApiServer } from '../../source/select/blocking-policy.ts';
 import { routingResources, supportingWorkloads } from '../../source/select/supporting-workloads.ts';
 import { redisPort, sentinelPort } from '../../source/server/signs.ts';
 import type { LintRule } from '../rule.ts';

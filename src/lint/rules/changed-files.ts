@@ -1,16 +1,16 @@
 import { hasBundledModules, modulesFolder } from '../../expectations/image-modules.ts';
+import { asksForReload } from '../../kube/reloader.ts';
 import { keepsRunning } from '../../kube/resolved/containers.ts';
 import { mountAt } from '../../kube/resolved/mounts.ts';
 import { asList, asMap, fieldAt, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { plainWord } from '../../model/text/shell-word.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { secondStart } from '../../source/server/second-start.ts';
 import { isNamed, settingValue } from '../../source/server/server.ts';
-import { plainWord } from '../../source/server/start-facts.ts';
 import { tracedVariable } from '../../source/server/trace.ts';
 import { surelyHas } from '../../source/server/version.ts';
-import { asksForReload } from '../../source/upgrade/reloader.ts';
 import type { LintRule } from '../rule.ts';
 import type { Subject } from '../subject.ts';
 

@@ -2,18 +2,18 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
+import { isBatch } from '../../kube/object-facts.ts';
+import { asksForReload } from '../../kube/reloader.ts';
 import { isEncryptedSecret } from '../../kube/resolved/declared-secrets.ts';
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import { asList, asMap, textsIn, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { placeholder } from '../../source/routes/settings.ts';
 import { indexWhole, suppliersOf } from '../../source/select/left-out.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
-import { isBatch, textsIn } from '../../source/select/object-facts.ts';
 import { hasWord, podTexts } from '../../source/select/pod-texts.ts';
 import { secretUses } from '../../source/stand-ins/secret-uses.ts';
-import { asksForReload } from '../../source/upgrade/reloader.ts';
 import { appsOf } from '../clients.ts';
 import type { LintedRelease, ReleaseProblem } from '../rule.ts';
 import type { Subject } from '../subject.ts';

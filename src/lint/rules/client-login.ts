@@ -1,19 +1,18 @@
 /** Rules about what a client sends once it is connected: the master's name and the password. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { mayBeInjected } from '../../kube/file-tests.ts';
 import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
 import { isEncrypted } from '../../kube/resolved/objects.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { wholeReferences } from '../../kube/resolved/references.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import { asList, asMap, textsIn } from '../../model/json-value.ts';
 import { monitoredNames } from '../../source/routes/master-names.ts';
 import { mayOnlyWait, otherHeirs, type Setting } from '../../source/routes/route.ts';
 import { placeholder } from '../../source/routes/settings.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
-import { textsIn } from '../../source/select/object-facts.ts';
 import { podTexts } from '../../source/select/pod-texts.ts';
 import { isUnfilled } from '../../source/select/supporting-workloads.ts';
-import { mayBeInjected } from '../../source/server/file-tests.ts';
 import {
   commandOf,
   plainValueOf,

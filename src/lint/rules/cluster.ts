@@ -1,6 +1,8 @@
 import { posix } from 'node:path';
 import { isPersistent, mountAt } from '../../kube/resolved/mounts.ts';
 import { below } from '../../kube/resolved/origin.ts';
+import { podAddress } from '../../model/text/shell.ts';
+import { plainWord } from '../../model/text/shell-word.ts';
 import { shell } from '../../model/verdict/fix.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import {
@@ -13,8 +15,6 @@ import {
   unexpandedDirectives,
 } from '../../source/server/mistakes.ts';
 import { settingValue } from '../../source/server/server.ts';
-import { podAddress } from '../../source/server/shell.ts';
-import { plainWord } from '../../source/server/start-facts.ts';
 import { replacementGoals } from '../exact-goals.ts';
 import { isDefault, type LintRule, originOf } from '../rule.ts';
 import { sedEdit } from '../sed.ts';

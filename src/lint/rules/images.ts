@@ -1,11 +1,10 @@
 /** Images that work in a test, and fail on a new node or disk. */
 
 import { chartOriginOf } from '../../kube/manifest-source.ts';
-import { isWithdrawn, originalOf } from '../../kube/original-image.ts';
+import { isPlainImage, isWithdrawn, originalOf } from '../../kube/original-image.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { runAsImageUser } from '../../remedy/storage.ts';
-import { isPlainImage } from '../../source/server/images.ts';
 import { persistenceOf } from '../../source/server/persistence.ts';
 import { dataFolderOf, type Server } from '../../source/server/server.ts';
 import { tracedVariable } from '../../source/server/trace.ts';

@@ -1,12 +1,12 @@
 /** Finds the claims that a release mounts and production will not have. A run's stand-in hides that. */
 
 import { namedClaims } from '../../kube/claims.ts';
+import { createdClaims } from '../../kube/declared-pods.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { createdClaims } from '../../source/parts/declared-pods.ts';
 import { allObjects } from '../../source/select/left-out.ts';
 import { mountedClaims, namespaceMatcher } from '../predecessors.ts';
 import type { LintedRelease, ReleaseProblem } from '../rule.ts';

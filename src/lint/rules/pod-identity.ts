@@ -1,8 +1,8 @@
 /** Rules about what brings a server's pod back, and the name under which its peers find the pod. */
 
 import { objectName } from '../../kube/manifest-source.ts';
+import { isBarePod, isBatch } from '../../kube/object-facts.ts';
 import { namesPodsOf } from '../../source/routes/route.ts';
-import { isBarePod, isBatch } from '../../source/select/object-facts.ts';
 import { withoutComments, withVariables } from '../../source/server/texts.ts';
 import type { LintRule } from '../rule.ts';
 import type { Subject } from '../subject.ts';

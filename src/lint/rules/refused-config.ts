@@ -1,21 +1,21 @@
 /** Configurations at which a server exits. Redis 6.2, 7.0 and 8.8 and Valkey 9.1 were asked. */
 import { isIP } from 'node:net';
+import { declaredPodNames } from '../../kube/declared-pods.ts';
 import { operatorOwner } from '../../kube/owned-workloads.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { plainWord } from '../../model/text/shell-word.ts';
 import { redisConf, type Snippet, sentinelConf } from '../../model/verdict/fix.ts';
 import { lineAt } from '../../patch/edits.ts';
 import { shownDirective } from '../../redact/invalid-directives.ts';
 import { versionsByDirective } from '../../redis/versions.ts';
 import { type LineGoal, refTo } from '../../remedy/goal.ts';
 import * as remedies from '../../remedy/remedies.ts';
-import { declaredPodNames } from '../../source/parts/declared-pods.ts';
-import { redisWord } from '../../source/select/object-facts.ts';
 import { isConfigReadOnly } from '../../source/server/mistakes.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
 import { canonical, type Directive, wordsOf } from '../../source/server/settings.ts';
-import { plainWord } from '../../source/server/start-facts.ts';
+import { redisWord } from '../../source/server/signs.ts';
 import { surelyHas } from '../../source/server/version.ts';
 import type { LintRule } from '../rule.ts';
 import { objectsAround } from '../subject.ts';

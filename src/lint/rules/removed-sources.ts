@@ -1,17 +1,17 @@
 /** Finds the Secrets and ConfigMaps that a release takes from under their readers. */
 
 import { objectName } from '../../kube/manifest-source.ts';
+import { isBatch } from '../../kube/object-facts.ts';
 import { declaredSecrets } from '../../kube/resolved/declared-secrets.ts';
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
-import { asMap, fieldAt } from '../../model/json-value.ts';
+import { asMap, fieldAt, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { referencesTo } from '../../source/login/secret-references.ts';
 import type { Route } from '../../source/routes/route.ts';
 import { indexWhole, suppliersOf } from '../../source/select/left-out.ts';
-import { isBatch, textsIn } from '../../source/select/object-facts.ts';
 import { makersOf } from '../../source/select/supporting-workloads.ts';
 import { type SecretUse, secretUses } from '../../source/stand-ins/secret-uses.ts';
 import { appsOf, routingIn } from '../clients.ts';

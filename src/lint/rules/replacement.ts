@@ -2,11 +2,11 @@
 
 import { chartContent, subchartFiles } from '../../kube/helm/chart-content.ts';
 import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
+import { podLabelsOf } from '../../kube/object-facts.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { memoryLimitBytes } from '../../kube/validation/quantity.ts';
 import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
-import { podLabelsOf } from '../../source/select/object-facts.ts';
 import { mayOutlivePod } from '../../source/server/persistence.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { dataClaims, folderInClaim, isRenamed, sharedClaim } from '../predecessors.ts';

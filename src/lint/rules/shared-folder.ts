@@ -1,6 +1,7 @@
 /** Two servers that write the same files. Redis takes no lock, so both start. */
 
 import { posix } from 'node:path';
+import { declaredPodNames } from '../../kube/declared-pods.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { mountAt, pathInVolume } from '../../kube/resolved/mounts.ts';
 import { indexOf } from '../../kube/resolved/objects.ts';
@@ -9,11 +10,10 @@ import { cachedByObject } from '../../model/collections.ts';
 import { asList, asMap, canonicalJson, valueAt } from '../../model/json-value.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
 import { replicasOf } from '../../model/kube/workload.ts';
-import { declaredPodNames } from '../../source/parts/declared-pods.ts';
+import { plainWord } from '../../model/text/shell-word.ts';
 import { nodesConfOf } from '../../source/server/mistakes.ts';
 import { persistenceOf } from '../../source/server/persistence.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
-import { plainWord } from '../../source/server/start-facts.ts';
 import type { LintRule } from '../rule.ts';
 import { isDefault } from '../rule.ts';
 import type { Namespace, Subject } from '../subject.ts';

@@ -1,11 +1,13 @@
 import * as snippets from '../../checker/fixes/snippets.ts';
 import { configFileFirst } from '../../checker/fixes/snippets.ts';
+import { isAbsent } from '../../kube/file-tests.ts';
 import { keepsRunning } from '../../kube/resolved/containers.ts';
 import type { MountedFile } from '../../kube/resolved/files.ts';
 import { mountAt } from '../../kube/resolved/mounts.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { fieldAt } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
+import { plainWord } from '../../model/text/shell-word.ts';
 import { shell } from '../../model/verdict/fix.ts';
 import { busOffset } from '../../redis/address.ts';
 import { settingGoal } from '../../remedy/directives.ts';
@@ -13,7 +15,6 @@ import { variableMark } from '../../remedy/goal.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import type { Correction } from '../../remedy/remedy.ts';
 import { crlfFiles } from '../../source/render/crlf-scripts.ts';
-import { isAbsent } from '../../source/server/file-tests.ts';
 import {
   misspeltDirectives,
   unexecutableScripts,
@@ -23,7 +24,6 @@ import {
 import { portsOfProbe, probeFields } from '../../source/server/probe-facts.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';
 import { declaredPorts } from '../../source/server/signs.ts';
-import { plainWord } from '../../source/server/start-facts.ts';
 import { replacementGoals, valueGoal } from '../exact-goals.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import { whenScriptStartsContainer, whenValueIsUnusable } from '../severity.ts';

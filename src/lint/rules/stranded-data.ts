@@ -1,12 +1,12 @@
 /** Ways in which the next release starts without the data of the one before. */
 
+import { isHardened, needsNewClaims } from '../../kube/hardened.ts';
 import { objectName } from '../../kube/manifest-source.ts';
+import { isBatch } from '../../kube/object-facts.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { isHardened, needsNewClaims } from '../../source/parts/hardened.ts';
 import { allObjects, indexWhole } from '../../source/select/left-out.ts';
-import { isBatch } from '../../source/select/object-facts.ts';
 import { podTexts } from '../../source/select/pod-texts.ts';
 import { hasDataVolume, persistenceOf } from '../../source/server/persistence.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';

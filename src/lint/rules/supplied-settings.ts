@@ -2,7 +2,7 @@ import { ignoreEntries } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { supplyText } from '../../model/event/settings.ts';
 import { noEffectRuleId } from '../../model/setting-rules.ts';
-import { isCommonDirective } from '../../source/server/directive-names.ts';
+import { isCommonDirective } from '../../redis/directive-names.ts';
 import { isInStart, type Supply, suppliesOf } from '../../source/server/supplied.ts';
 import type { LintRule } from '../rule.ts';
 import type { Subject } from '../subject.ts';

@@ -4,6 +4,7 @@ import { parseImageName } from '../../kube/image-name.ts';
 import { publicRepository } from '../../kube/original-image.ts';
 import { lineAt } from '../../patch/edits.ts';
 import { redactor } from '../../redact/redact.ts';
+import { meantDirective } from '../../redis/directive-names.ts';
 import {
   backportedOptions,
   directiveTable,
@@ -13,7 +14,6 @@ import {
   optionTooNew,
   versionsByDirective,
 } from '../../redis/versions.ts';
-import { meantDirective } from '../../source/server/directive-names.ts';
 import type { Server } from '../../source/server/server.ts';
 import { canonical, type Directive } from '../../source/server/settings.ts';
 import {

@@ -1,11 +1,11 @@
 /** Rules that compare a server with its predecessor. They are silent without one. */
 
+import { declaredPodNames } from '../../kube/declared-pods.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
 import { type Snippet, shell } from '../../model/verdict/fix.ts';
 import { cliFor, inNamedContainer, loginNote, quoted } from '../../remedy/forms.ts';
-import { declaredPodNames } from '../../source/parts/declared-pods.ts';
 import { removedDataSafeguards } from '../../source/safeguards.ts';
 import { persistentFolder } from '../../source/server/mistakes.ts';
 import { persistenceOf } from '../../source/server/persistence.ts';

@@ -2,7 +2,7 @@
 
 import type { Origin } from '../../kube/resolved/origin.ts';
 import { asText, fieldAt } from '../../model/json-value.ts';
-import { parseShell } from '../../source/server/shell.ts';
+import { parseShell } from '../../model/text/shell.ts';
 import type { Step, Trace } from '../../source/server/trace.ts';
 import type { Edit } from '../edits.ts';
 

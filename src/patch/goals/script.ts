@@ -1,12 +1,12 @@
+import { isPlainImage } from '../../kube/original-image.ts';
 import { below } from '../../kube/resolved/origin.ts';
 import { asList } from '../../model/json-value.ts';
+import { parseShell } from '../../model/text/shell.ts';
 import { passSignalLines, scriptedStart, wrapperScript } from '../../remedy/script-forms.ts';
 import type { RewriteGoal, ScriptGoal, StartGoal } from '../../remedy/script-goal.ts';
-import { isPlainImage } from '../../source/server/images.ts';
 import { soleSedRewrite } from '../../source/server/mistakes.ts';
 import type { Server } from '../../source/server/server.ts';
 import { printedText } from '../../source/server/settings.ts';
-import { parseShell } from '../../source/server/shell.ts';
 import { childOfShell, hasShell, startFacts } from '../../source/server/start-facts.ts';
 import { needsSaveFlags } from '../../source/server/version.ts';
 import { argumentsOf, type Edit, lineAt } from '../edits.ts';

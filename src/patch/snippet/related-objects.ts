@@ -1,6 +1,6 @@
+import { textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Goal } from '../../remedy/goal.ts';
-import { textsIn } from '../../source/select/object-facts.ts';
 import { objectFor } from '../goals/read-goal.ts';
 
 /** The objects that the goals are about. */

@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { mapTexts } from '../../kube/helm/values-tree.ts';
 import { chartOriginOf, objectName } from '../../kube/manifest-source.ts';
+import { podLabelsOf } from '../../kube/object-facts.ts';
 import { isFile } from '../../kube/place.ts';
 import { isWorkload } from '../../kube/resolved/objects.ts';
 import { yaml } from '../../model/verdict/fix.ts';
-import { podLabelsOf } from '../../source/select/object-facts.ts';
 import type { Candidate, WriterTask } from '../ports.ts';
 import { blockYaml } from '../yaml-splices.ts';
 import { otherRelease, renderAsOtherRelease } from './values/values.ts';

@@ -1,6 +1,7 @@
 /** What brief.md takes from the user's files and command line. */
 
 import { objectName } from '../../kube/manifest-source.ts';
+import { podLabelsOf } from '../../kube/object-facts.ts';
 import { placeOf } from '../../kube/place.ts';
 import { isWorkload } from '../../kube/resolved/objects.ts';
 import { below, type Origin } from '../../kube/resolved/origin.ts';
@@ -8,7 +9,7 @@ import { type Container, containersOf } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { hasLabels, matchesSelector, serviceLabels } from '../../model/kube/label-selector.ts';
-import { isShipped, type Plan } from '../../model/plan.ts';
+import { hasUpgrade, isShipped, type Plan } from '../../model/plan.ts';
 import type { Report } from '../../model/report.ts';
 import { hasRedactionMark } from '../../model/text/hidden-values.ts';
 import { quantity } from '../../model/text/quantity.ts';
@@ -23,13 +24,11 @@ import type { Redact } from '../../redact/redact.ts';
 import { oneServer } from '../../remedy/workload.ts';
 import type { BriefFacts } from '../../report/brief.ts';
 import { replayConditions, replayOf } from '../../report/replay.ts';
-import { podLabelsOf } from '../../source/select/object-facts.ts';
 import { probeFields } from '../../source/server/probe-facts.ts';
 import { type Server, serversOf } from '../../source/server/server.ts';
 import { traceStart } from '../../source/server/trace.ts';
 import type { Setup } from '../../source/setup.ts';
 import { objectsAfter } from '../../source/upgrade/rollout.ts';
-import { hasUpgrade } from '../../source/upgrade/upgraded-plan.ts';
 import type { RunOptions } from '../run-options.ts';
 
 export interface BriefInput extends Pick<RunOptions, 'invocation' | 'patchLint'> {

@@ -11,10 +11,10 @@ import {
 import { isCustomResource } from '../../kube/scope.ts';
 import { bytesOf } from '../../kube/validation/quantity.ts';
 import type { FieldDigests, WorkloadDigests } from '../../model/event/settings.ts';
+import { textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { sha256 } from '../../platform/sha256.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
-import { textsIn } from '../../source/select/object-facts.ts';
 import type { RunContext } from '../context.ts';
 
 /** Times, UUIDs, IPv4 addresses, checksums and long numbers, which differ between two installs. */

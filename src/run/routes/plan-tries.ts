@@ -14,8 +14,8 @@ import type { Address, Login, Route, Routing } from '../../source/routes/route.t
 import { mayOnlyWait } from '../../source/routes/route.ts';
 import { holdsPassword } from '../../source/routes/routing.ts';
 import { unreadPolicies } from '../../source/routes/unread-policies.ts';
-import { redisWord } from '../../source/select/object-facts.ts';
 import { likelyNumber } from '../../source/server/likely.ts';
+import { redisWord } from '../../source/server/signs.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { Dial, DialLogin } from './dial.ts';
 

@@ -1,7 +1,7 @@
 /** What the files show of the topology, and what a run would refuse once it has seen the servers. */
 
+import { declaredPodCount } from '../../kube/declared-pods.ts';
 import type { Plan } from '../../model/plan.ts';
-import { declaredPodCount } from '../../source/parts/declared-pods.ts';
 import { formsItself } from '../../source/parts/wanted-pods.ts';
 import type { Setup } from '../../source/setup.ts';
 import { allHaveMode, type DeclaredFacts, hasSentinels } from '../../source/target/fault-fit.ts';

@@ -10,7 +10,7 @@ import type { PodEvent } from '../../model/event/kube.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { stopAtFirst } from '../../model/obstacles.ts';
-import { defaultAppService, isShipped, type Plan } from '../../model/plan.ts';
+import { defaultAppService, hasUpgrade, isShipped, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import { releaseHint } from '../../source/gitops/as-manifests.ts';
 import {
@@ -33,7 +33,7 @@ import { objectsOf, type Where } from '../../source/source.ts';
 import { standInFields, withStandIns } from '../../source/stand-ins/stand-ins.ts';
 import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
 import { changesByToImages, serverImages } from '../../source/upgrade/image-changes.ts';
-import { blameNextSetup, hasUpgrade, upgradedPlan } from '../../source/upgrade/upgraded-plan.ts';
+import { blameNextSetup, upgradedPlan } from '../../source/upgrade/upgraded-plan.ts';
 import { drillRemarks, isHeld } from './drill.ts';
 import { dialableServices, newAccess } from './harness/access.ts';
 import { appUnderLoad } from './harness/app-under-load.ts';

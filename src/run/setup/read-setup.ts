@@ -1,6 +1,6 @@
 import { UsageError } from '../../model/errors.ts';
 import { stopAtFirst } from '../../model/obstacles.ts';
-import type { Plan } from '../../model/plan.ts';
+import { hasUpgrade, type Plan } from '../../model/plan.ts';
 import { standardInput } from '../../platform/input-text.ts';
 import { requireOwnCheckout } from '../../platform/own-checkout.ts';
 import { requireReferences } from '../../source/login/secret-references.ts';
@@ -9,7 +9,6 @@ import type { Setup } from '../../source/setup.ts';
 import { manifestsOf, type Where } from '../../source/source.ts';
 import { withStepStandIns } from '../../source/stand-ins/steps.ts';
 import type { PreparedStep } from '../../source/step.ts';
-import { hasUpgrade } from '../../source/upgrade/upgraded-plan.ts';
 import { refuseGaps } from './confinement.ts';
 import { requireDrillJobs } from './drill.ts';
 import { readFitted } from './fit-provider.ts';

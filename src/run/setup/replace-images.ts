@@ -1,6 +1,6 @@
 /** Runs an image that cannot be had as its public original. The manifests keep the declared one. */
 
-import { mapImages } from '../../kube/images.ts';
+import { isPullSecret, mapImages } from '../../kube/images.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { allImagesOf, originalsIn } from '../../kube/original-image.ts';
 import { withReplacedImages } from '../../kube/replaced-images.ts';
@@ -18,7 +18,6 @@ import {
 } from '../../model/report.ts';
 import type { ImagePulls, Provider } from '../../provider/provider.ts';
 import type { Setup } from '../../source/setup.ts';
-import { isPullSecret } from '../../source/target/image-warnings.ts';
 import { imageSource, type NewImages, newImagesBetween } from '../../source/upgrade/new-images.ts';
 
 type Declared = Pick<Setup, 'objects'> & Partial<Setup>;
@@ -84,7 +83,7 @@ export function replacingImages(provider: Provider, run: Replacing): Provider {
 function withoutRegistry({ plan, setup }: Replacing, differences: Differences): Replace {
   const declared = bothSides(plan, setup).flat();
   return async (objects) => {
-    const { forEmbedded } = await import('../../source/target/embedded-images.ts');
+    const { forEmbedded } = await import('../../provider/embedded/adapt-images.ts');
     const adapted = forEmbedded(objects, declared);
     for (const [image, original] of adapted.originals)
       differences.replaced({ image, original, reason: 'no-registry' });

@@ -1,4 +1,5 @@
 import { classOfRow, findFault } from '../../fault/catalogue.ts';
+import { declaredPodCount } from '../../kube/declared-pods.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { operatorOwner } from '../../kube/owned-workloads.ts';
 import { formatMs } from '../../model/duration.ts';
@@ -8,7 +9,6 @@ import { stepsOf } from '../../model/fault-step.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type BatteryEntry, battery } from '../../model/suite.ts';
 import type { RowResult } from '../../report/suite/suite.ts';
-import { declaredPodCount } from '../../source/parts/declared-pods.ts';
 import { nodesNeeded } from '../../source/scheduling/unschedulable.ts';
 import { type DeclaredFacts, faultObstacle, hasSentinels } from '../../source/target/fault-fit.ts';
 import { withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';

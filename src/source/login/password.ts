@@ -1,7 +1,7 @@
+import { secretValueOf, withSecret } from '../../kube/secret.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupPlan } from '../../model/plan.ts';
-import { secretValueOf, withSecret } from './secret.ts';
 
 /** Our own Secret that gives the app and the observer the servers' password. */
 const secretName = 'rkc-redis-auth';

@@ -3,6 +3,7 @@ import { containersIn } from '../../kube/resolved/containers.ts';
 import type { Reference } from '../../kube/resolved/references.ts';
 import { keysOf, referencesOf } from '../../kube/resolved/references.ts';
 import { isCustomResource } from '../../kube/scope.ts';
+import { secretsText } from '../../kube/secret.ts';
 import { InfrastructureError, type UsageError } from '../../model/errors.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -11,7 +12,6 @@ import { isUsersCluster } from '../../model/provider-traits.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { serversOf } from '../server/server.ts';
 import type { Where } from '../source.ts';
-import { secretsText } from './secret.ts';
 
 /** A Secret that a pod's containers get, as variables or files. Pull secrets are none. */
 export interface SecretReference {

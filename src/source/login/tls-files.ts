@@ -1,9 +1,9 @@
+import { secretValueOf, withSecret } from '../../kube/secret.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupPlan } from '../../model/plan.ts';
 import { readTextOrNull } from '../../platform/files.ts';
 import { type KeyPair, tlsIdentity } from '../../redis/tls.ts';
-import { secretValueOf, withSecret } from './secret.ts';
 
 /** Our own Secret that gives the app and the observer the CA and a client certificate. */
 const secretName = 'rkc-redis-tls';

@@ -1,7 +1,7 @@
+import { exporterImage, exporterPort } from '../../kube/images.ts';
 import { containersIn, keepsRunning } from '../../kube/resolved/containers.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { exporterImage, exporterPort } from '../server/signs.ts';
 
 /** The ports of Redis exporters, recognised by image or port; keyed by `WORKLOAD/CONTAINER`. */
 export function exporterPorts(objects: readonly KubeObject[]): ReadonlyMap<string, number> {

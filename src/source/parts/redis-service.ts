@@ -1,4 +1,6 @@
 import { isMasterServiceName } from '../../expectations/master-service.ts';
+import { podLabelsOf } from '../../kube/object-facts.ts';
+import { selectedExactlyBy } from '../../kube/pod-selectors.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import { indexOf } from '../../kube/resolved/objects.ts';
@@ -8,8 +10,6 @@ import { compareNames, type KubeObject, sortedByName } from '../../model/kube/ku
 import { matchesSelector, serviceSelects } from '../../model/kube/label-selector.ts';
 import { isProxyProgram } from '../routes/proxy-program.ts';
 import { selectorOf } from '../select/attached-objects.ts';
-import { podLabelsOf } from '../select/object-facts.ts';
-import { selectedExactlyBy } from '../select/pod-selectors.ts';
 import {
   type DeclaredServer,
   declaredSentinel,

@@ -1,9 +1,9 @@
+import { declaredPodCount } from '../../kube/declared-pods.ts';
 import type { Plan } from '../../model/plan.ts';
 import { electorOf, type Redundancy, redundancyBy } from '../../model/redundancy.ts';
 import { serversUnderTest } from '../places.ts';
 import { namesMaster, type Server, settingValue } from '../server/server.ts';
 import type { Setup } from '../setup.ts';
-import { declaredPodCount } from './declared-pods.ts';
 import { serversIn } from './redis-service.ts';
 import { wantedPods, workloadsOf } from './wanted-pods.ts';
 

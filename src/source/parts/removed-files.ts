@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { samePathsIn } from '../../kube/resolved/mounts.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
-import { computed, parseShell, variableMark } from '../server/shell.ts';
+import { computed, parseShell, variableMark } from '../../model/text/shell.ts';
 import { tracedVariable } from '../server/trace.ts';
 
 /** The values that each variable may have; `computed` for one that only running would tell. */

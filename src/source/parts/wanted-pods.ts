@@ -1,4 +1,6 @@
 import { hookEvents } from '../../kube/helm/chart-hooks.ts';
+import { exporterImage } from '../../kube/images.ts';
+import { isPlainImage } from '../../kube/original-image.ts';
 import { type Container, containersOf } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { argoHookTypes } from '../../kube/sync-annotations.ts';
@@ -6,10 +8,8 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import { replicasOf } from '../../model/kube/workload.ts';
 import { liveServerPods, type WorldState } from '../../topology/state.ts';
-import { isPlainImage } from '../server/images.ts';
 import { probeFields } from '../server/probe-facts.ts';
 import { entrypointOf } from '../server/recognise.ts';
-import { exporterImage } from '../server/signs.ts';
 import { plainValues, withoutComments } from '../server/texts.ts';
 import { fileAt, serverProgram, shells, traceHandler, traceStart } from '../server/trace.ts';
 import type { Setup } from '../setup.ts';

@@ -1,4 +1,7 @@
+import { declaredPodCount } from '../../kube/declared-pods.ts';
+import { objectName, positionOf } from '../../kube/manifest-source.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
+import { UsageError } from '../../model/errors.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
 import { type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
 import { hasLabels } from '../../model/kube/label-selector.ts';
@@ -176,4 +179,18 @@ function podOf(object: KubeObject): KubeObject | null {
     return null;
   }
   return object.kind === 'Pod' ? object : (object.spec as { template: KubeObject }).template;
+}
+
+/** @throws UsageError when every server is scaled to zero */
+export function requireServerPods(
+  objects: readonly KubeObject[],
+  servers: readonly KubeObject[],
+): void {
+  const [first] = servers;
+  if (first === undefined || declaredPodCount(objects, servers) !== 0) return;
+  const position = positionOf(first, ['spec', 'replicas']);
+  throw new UsageError(
+    `there is no Redis pod: ${objectName(first)} asks for none (replicas: 0); set replicas to the number to test`,
+    { kind: 'no-server-pods', ...(position && { position }) },
+  );
 }

@@ -1,13 +1,12 @@
 /** The fields of Redis's objects in which a placeholder changes nothing about Redis. */
 
+import { isPlainImage } from '../../kube/original-image.ts';
 import { containersIn, type DeclaredContainer } from '../../kube/resolved/containers.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
 import { keysOf, referencesOf } from '../../kube/resolved/references.ts';
 import { isCustomResource } from '../../kube/scope.ts';
-import { asList, asMap, fieldAt } from '../../model/json-value.ts';
+import { asList, asMap, fieldAt, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { textsIn } from '../select/object-facts.ts';
-import { isPlainImage } from '../server/images.ts';
 import { serversOf } from '../server/server.ts';
 
 type VariableTest = (container: DeclaredContainer, name: string) => boolean;

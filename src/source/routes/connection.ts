@@ -1,7 +1,7 @@
 /** Finds what goes with an address: its port, login, database and master name. */
 import { unescape as percentDecoded } from 'node:querystring';
 import { cachedByText } from '../../model/text/text-cache.ts';
-import { redisWord } from '../select/object-facts.ts';
+import { redisWord } from '../server/signs.ts';
 import type { Login, Route, Setting } from './route.ts';
 import { placeholder } from './settings.ts';
 

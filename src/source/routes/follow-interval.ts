@@ -1,14 +1,14 @@
 /** How long an address may take, by its own settings, to lead to a new master. */
 
 import { operatorCycleMs } from '../../expectations/green-within.ts';
+import { mayWrite } from '../../kube/accounts.ts';
 import { operatorOwner } from '../../kube/owned-workloads.ts';
+import { serviceSelector } from '../../kube/pod-selectors.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { resolvePod } from '../../kube/resolved/pod.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { mayWrite } from '../select/accounts.ts';
-import { serviceSelector } from '../select/pod-selectors.ts';
 import { commandOf, namedFiles, withoutComments, withVariables } from '../server/texts.ts';
 import { durationMsOf, sectionsOf } from './proxy-config.ts';
 import type { Address } from './route.ts';

@@ -1,6 +1,8 @@
 /** Follows a host through its Service and a proxy to the servers, without DNS. */
 
+import { blockingLookups, blockingPolicy } from '../../kube/blocking-policy.ts';
 import { objectName } from '../../kube/manifest-source.ts';
+import { podLabelsOf } from '../../kube/object-facts.ts';
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { resolvePod } from '../../kube/resolved/pod.ts';
 import { isCustomResource } from '../../kube/scope.ts';
@@ -10,11 +12,9 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { serviceLabels } from '../../model/kube/label-selector.ts';
 import { serverContainers } from '../parts/declared-servers.ts';
 import { maySelect, selects } from '../parts/redis-service.ts';
-import { blockingLookups, blockingPolicy } from '../select/blocking-policy.ts';
-import { podLabelsOf, redisWord } from '../select/object-facts.ts';
 import { likelyNumber } from '../server/likely.ts';
 import type { Server } from '../server/server.ts';
-import { declaredPorts, redisPort, sentinelPort } from '../server/signs.ts';
+import { declaredPorts, redisPort, redisWord, sentinelPort } from '../server/signs.ts';
 import { clusterDomain, hasVariable, namesHost } from './hosts.ts';
 import { listenerOf, runsOnlyProxy } from './proxy-program.ts';
 import type { Address, Defect } from './route.ts';

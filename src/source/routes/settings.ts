@@ -7,7 +7,7 @@ import type { Container } from '../../kube/resolved/pod.ts';
 import type { Part } from '../../kube/resolved/value.ts';
 import { isHeadless, portsOf } from '../../kube/service-ports.ts';
 import { cachedByText } from '../../model/text/text-cache.ts';
-import { redisWord } from '../select/object-facts.ts';
+import { redisWord } from '../server/signs.ts';
 import { commandOf, fillVariables, handlerTexts, revealedValueOf } from '../server/texts.ts';
 import type { Setting } from './route.ts';
 import { keysIn } from './text-keys.ts';

@@ -1,10 +1,10 @@
 /** Finds the policies of a network plugin or a mesh that apply to a route. Their rules are not read. */
 
+import { groupOf } from '../../kube/object-facts.ts';
+import { maySelect } from '../../kube/pod-selectors.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { policyKind, selectorOf } from '../select/attached-objects.ts';
-import { groupOf } from '../select/object-facts.ts';
-import { maySelect } from '../select/pod-selectors.ts';
 import type { Route, Routing } from './route.ts';
 
 /** A plugin's own keys, as `k8s:app`, are on no pod's template, so they rule no pod out. */

@@ -1,13 +1,7 @@
 /** What acts on a kept workload without being named by it: Services, policies, budgets and rights. */
 
-import type { SourceIndex } from '../../kube/resolved/objects.ts';
-import { podSpecOf } from '../../kube/resolved/objects.ts';
-import { isCustomResource } from '../../kube/scope.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { namesHost, scriptNamesHost } from '../routes/hosts.ts';
-import { bindingsOf } from './accounts.ts';
-import { isBatch, ownNameOf, redisWord } from './object-facts.ts';
+import { bindingsOf } from '../../kube/accounts.ts';
+import { isBatch } from '../../kube/object-facts.ts';
 import {
   declaredPorts,
   selectedBy,
@@ -15,7 +9,14 @@ import {
   selectsPodsOf,
   serviceSelector,
   targetsOf,
-} from './pod-selectors.ts';
+} from '../../kube/pod-selectors.ts';
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { podSpecOf } from '../../kube/resolved/objects.ts';
+import { isCustomResource } from '../../kube/scope.ts';
+import { asList, asMap, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { namesHost, scriptNamesHost } from '../routes/hosts.ts';
+import { ownNameOf, redisWord } from '../server/signs.ts';
 import { podTexts } from './pod-texts.ts';
 
 /** The standard policy, and those of Cilium, Calico, Antrea, Istio and Linkerd. */

@@ -1,8 +1,10 @@
 import { objectName } from '../../kube/manifest-source.ts';
+import { isBatch } from '../../kube/object-facts.ts';
+import { backendsOf, selectedExactlyBy } from '../../kube/pod-selectors.ts';
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { isEncrypted, isWorkload } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
-import { valueAt } from '../../model/json-value.ts';
+import { textsIn, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import {
   calledServices,
@@ -14,8 +16,6 @@ import {
   unattachedObjects,
 } from './attached-objects.ts';
 import { namedObjects, needsDriver, podReferences } from './named-objects.ts';
-import { isBatch, textsIn } from './object-facts.ts';
-import { backendsOf, selectedExactlyBy } from './pod-selectors.ts';
 import { type Core, isUnfilled, makersOf, supportingWorkloads } from './supporting-workloads.ts';
 
 export interface ClosureOptions {

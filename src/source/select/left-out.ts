@@ -1,16 +1,15 @@
 /** What can change Redis in production although `--only-redis` does not deploy it. */
 
+import { selectedBy, selectsPodsOf } from '../../kube/pod-selectors.ts';
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { indexSource, isWorkload } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import { asList, asMap, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { serverWorkloads } from '../parts/workloads.ts';
 import { selectorOf } from './attached-objects.ts';
 import { suppliesSecret } from './closure.ts';
 import { namedObjects, podReferences } from './named-objects.ts';
-import { textsIn } from './object-facts.ts';
-import { selectedBy, selectsPodsOf } from './pod-selectors.ts';
 import { hasWord, podTexts } from './pod-texts.ts';
 import { clientProgram, hostsOf } from './supporting-workloads.ts';
 

@@ -1,14 +1,14 @@
 /** Finds the objects that an object depends on through references by name. */
 
+import { accountOf } from '../../kube/accounts.ts';
+import { groupOf } from '../../kube/object-facts.ts';
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { isWorkload, podSpecOf } from '../../kube/resolved/objects.ts';
 import { classesFor, volumesFor } from '../../kube/resolved/volumes.ts';
 import { isCustomResource } from '../../kube/scope.ts';
-import { asList, asMap, isMap, type JsonMap, valueAt } from '../../model/json-value.ts';
+import { asList, asMap, isMap, type JsonMap, textsIn, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
-import { accountOf } from './accounts.ts';
-import { groupOf, textsIn } from './object-facts.ts';
 import { hasWord, podTexts } from './pod-texts.ts';
 
 export interface Reference {

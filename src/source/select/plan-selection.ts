@@ -6,13 +6,15 @@
 import { findFault } from '../../fault/catalogue.ts';
 import { hookEvents, skippedHookRemark } from '../../kube/helm/chart-hooks.ts';
 import { objectName, withSourceOf } from '../../kube/manifest-source.ts';
+import { groupOf } from '../../kube/object-facts.ts';
+import { backendsOf } from '../../kube/pod-selectors.ts';
 import { isWorkload } from '../../kube/resolved/objects.ts';
 import { checkedObjects } from '../../kube/validate.ts';
 import { UsageError } from '../../model/errors.ts';
 import { stepsOf } from '../../model/fault-step.ts';
-import { asMap } from '../../model/json-value.ts';
+import { asMap, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { defaultAppService, isShipped, type Plan } from '../../model/plan.ts';
+import { defaultAppService, hasUpgrade, isShipped, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import { type Remark, remarksOfKind } from '../../model/remark.ts';
 import { excludedSuffix, notTestedPrefix } from '../../model/report.ts';
@@ -21,12 +23,9 @@ import { markedPart } from '../parts/redis-service.ts';
 import { probedObjects } from '../probe-targets.ts';
 import type { RenderedChart } from '../render/chart.ts';
 import { refuseUnsupported } from '../server/unsupported.ts';
-import { hasUpgrade } from '../upgrade/upgraded-plan.ts';
 import { isCalled } from './closure.ts';
 import { indexWhole, type SplitSource } from './left-out.ts';
 import { podReferences } from './named-objects.ts';
-import { groupOf, textsIn } from './object-facts.ts';
-import { backendsOf } from './pod-selectors.ts';
 import { type Selection, type SelectOptions, selectRedis } from './select-redis.ts';
 
 /** What exists before a set-up is applied. */

@@ -1,4 +1,6 @@
+import { mayWrite } from '../../kube/accounts.ts';
 import { objectName } from '../../kube/manifest-source.ts';
+import { groupOf } from '../../kube/object-facts.ts';
 import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { indexSource, isEncrypted } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
@@ -9,9 +11,8 @@ import { redisPort, sentinelPort } from '../parts/server-container.ts';
 import { roleServices } from '../parts/services/role-services.ts';
 import { sidecarOwners } from '../parts/sidecar.ts';
 import { serverWorkloads } from '../parts/workloads.ts';
-import { mayWrite } from './accounts.ts';
+import { ownNameOf, redisWord } from '../server/signs.ts';
 import { type ClosureOptions, closureOf, isCalled } from './closure.ts';
-import { groupOf, ownNameOf, redisWord } from './object-facts.ts';
 import {
   type Core,
   followsRole,

@@ -1,23 +1,24 @@
 /** The workloads without a server that make a set-up work. */
 
-import { imagesOf } from '../../kube/pod-template.ts';
-import type { SourceIndex } from '../../kube/resolved/objects.ts';
-import { textsByKey } from '../../kube/resolved/objects.ts';
-import { resolvePod } from '../../kube/resolved/pod.ts';
-import { isCustomResource } from '../../kube/scope.ts';
-import { asList, asMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { isForWrites, listenerOf, runsOnlyProxy } from '../routes/proxy-program.ts';
-import { mayWrite, rulesOf, writingVerbs } from './accounts.ts';
-import { podReferences, type Reference } from './named-objects.ts';
-import { groupOf, isBatch, ownNameOf, redisWord, textsIn } from './object-facts.ts';
+import { mayWrite, rulesOf, writingVerbs } from '../../kube/accounts.ts';
+import { groupOf, isBatch } from '../../kube/object-facts.ts';
 import {
   backendsOf,
   selectedBy,
   selectedExactlyBy,
   serviceSelector,
   targetsOf,
-} from './pod-selectors.ts';
+} from '../../kube/pod-selectors.ts';
+import { imagesOf } from '../../kube/pod-template.ts';
+import type { SourceIndex } from '../../kube/resolved/objects.ts';
+import { textsByKey } from '../../kube/resolved/objects.ts';
+import { resolvePod } from '../../kube/resolved/pod.ts';
+import { isCustomResource } from '../../kube/scope.ts';
+import { asList, asMap, textsIn, valueAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { isForWrites, listenerOf, runsOnlyProxy } from '../routes/proxy-program.ts';
+import { ownNameOf, redisWord } from '../server/signs.ts';
+import { podReferences, type Reference } from './named-objects.ts';
 import { hasWord, podTexts } from './pod-texts.ts';
 
 /** The servers under test, or the resources from which an operator makes them. */

@@ -1,3 +1,4 @@
+import { spreadKeysOf } from '../../kube/pod-template.ts';
 import { keepsRunning } from '../../kube/resolved/containers.ts';
 import { isPersistent, mountAt } from '../../kube/resolved/mounts.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
@@ -15,6 +16,7 @@ import {
   type SettingFacts,
   secretSettings,
 } from '../../model/server-facts.ts';
+import { plainWord } from '../../model/text/shell-word.ts';
 import { cliCall } from '../../redis/cli.ts';
 import { mayClearData, mayRestoreData } from './data-at-start.ts';
 import { likelyDataFolder, likelyLines, likelyNumber } from './likely.ts';
@@ -22,7 +24,7 @@ import { addressRewrites, getsNoPassword, nodesConfOf } from './mistakes.ts';
 import { probesOf, probeWords } from './probe-facts.ts';
 import { scriptFacts } from './script-facts.ts';
 import { type Server, settingValue } from './server.ts';
-import { fileName, hasShell, passwordFacts, plainWord, startFacts } from './start-facts.ts';
+import { fileName, hasShell, passwordFacts, startFacts } from './start-facts.ts';
 import { isAfterArrivalOf, needsSaveFlags } from './version.ts';
 
 const requiredAntiAffinity = [
@@ -125,13 +127,6 @@ export function factsOf(
 export function podIpVariableOf(container: Container): string | null {
   const all = [...container.variables.values()];
   return all.find(({ value }) => fieldOf(value) === 'status.podIP')?.name ?? null;
-}
-
-export function spreadKeysOf(pod: JsonMap): readonly string[] {
-  const terms = Object.values(asMap(valueAt(pod, ['affinity', 'podAntiAffinity']))).flatMap(asList);
-  return [...asList(pod.topologySpreadConstraints), ...terms]
-    .map((one) => asMap(asMap(one).podAffinityTerm ?? one))
-    .flatMap(({ topologyKey }) => plainWord(topologyKey) ?? []);
 }
 
 function mayHideLogin(server: Server): boolean {

@@ -4,10 +4,10 @@ import { objectName } from '../../kube/manifest-source.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import type { Part } from '../../kube/resolved/value.ts';
 import { valueNamed } from '../../kube/resolved/variables.ts';
+import { plainWord } from '../../model/text/shell-word.ts';
 import { namesPassword, passwordVariables } from '../stand-ins/secret-uses.ts';
 import type { Server } from './server.ts';
 import { takesExtraFlags } from './settings.ts';
-import { plainWord } from './start-facts.ts';
 import { commandOf } from './texts.ts';
 
 /** The variables with which the images' entry points take settings. */

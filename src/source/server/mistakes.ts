@@ -13,7 +13,7 @@ import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { asksForPassword, votesNeeded } from '../../model/server-facts.ts';
 import { signOfLogin } from '../../model/text/password-names.ts';
-import { meantDirective } from './directive-names.ts';
+import { meantDirective } from '../../redis/directive-names.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
 import type { Directive } from './settings.ts';
 import { commandOf, plainValues } from './texts.ts';

@@ -5,8 +5,8 @@ import type { Container } from '../../kube/resolved/pod.ts';
 import { portNumber } from '../../kube/service-ports.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { ServerFacts } from '../../model/server-facts.ts';
+import { computed, podAddress } from '../../model/text/shell.ts';
 import { chainOnly } from '../../redis/cli.ts';
-import { computed, podAddress } from './shell.ts';
 import { type Step, shells, traceHandler } from './trace.ts';
 
 export const probeFields = ['livenessProbe', 'readinessProbe', 'startupProbe'];

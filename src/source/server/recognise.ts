@@ -1,10 +1,10 @@
 /** Decides which containers of a declared pod run a data server or a Sentinel, for every command. */
 
+import { isPlainImage } from '../../kube/original-image.ts';
 import { keepsRunning } from '../../kube/resolved/containers.ts';
 import type { MountedFile } from '../../kube/resolved/files.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
-import { isPlainImage } from './images.ts';
 import {
   declaredPorts,
   hasSentinelPort,

@@ -1,10 +1,10 @@
 /** What a remedy must know before it adds commands to a server's start. */
 import { fieldAt } from '../../model/json-value.ts';
 import type { ScriptFacts } from '../../model/server-facts.ts';
+import { plainWord } from '../../model/text/shell-word.ts';
 import { repairCommands } from './management.ts';
 import { asksPeers, isConfigReadOnly } from './mistakes.ts';
 import type { Server } from './server.ts';
-import { plainWord } from './start-facts.ts';
 
 export function scriptFacts(server: Server): ScriptFacts {
   const { container, inPod, launch } = server;

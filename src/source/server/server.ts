@@ -1,11 +1,12 @@
 import { posix } from 'node:path';
+import { exporterImage } from '../../kube/images.ts';
+import { isPlainImage } from '../../kube/original-image.ts';
 import { type Container, containersOf } from '../../kube/resolved/pod.ts';
 import type { DirectiveName, DirectiveValue } from '../../model/directives.ts';
 import { defaultWord, directiveValue } from '../../model/directives.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { replicasOf } from '../../model/kube/workload.ts';
-import { isPlainImage } from './images.ts';
 import { type Login, loginOf } from './login.ts';
 import { type Management, managementIn } from './management.ts';
 import {
@@ -21,7 +22,7 @@ import {
 } from './recognise.ts';
 import { servicePortsIn } from './service-ports.ts';
 import { type Setting, type Settings, settingsOf } from './settings.ts';
-import { exporterImage, imageWords, listeningContainer, runsOtherProgram } from './signs.ts';
+import { imageWords, listeningContainer, runsOtherProgram } from './signs.ts';
 import { type Step, type Trace, traceHandler } from './trace.ts';
 
 /** A Redis server or a Sentinel, as far as the manifests describe it. */

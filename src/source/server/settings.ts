@@ -5,8 +5,8 @@ import type { Origin } from '../../kube/resolved/origin.ts';
 import { linesBelow } from '../../kube/resolved/origin.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
-import { bitnamiStart } from './images.ts';
-import { computed, podAddress } from './shell.ts';
+import { computed, podAddress } from '../../model/text/shell.ts';
+import { bitnamiStart } from './bitnami.ts';
 import { baseName, fileAt, givenVariable, type Step, type Trace } from './trace.ts';
 
 /** A line of redis.conf or sentinel.conf, or a flag of the server. */

@@ -6,15 +6,14 @@
 import { parseImageName } from '../../kube/image-name.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { asList, asMap } from '../../model/json-value.ts';
-import { parseShell } from './shell.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { parseShell } from '../../model/text/shell.ts';
 import { commandOf, withVariables } from './texts.ts';
 
 /** The client port when the manifests name no other. */
 export const redisPort = 6379;
 /** Sentinel's port when the manifests name no other (sentinel.c: REDIS_SENTINEL_PORT). */
 export const sentinelPort = 26_379;
-/** The default port of redis_exporter (Prometheus, "Default port allocations"). */
-export const exporterPort = 9121;
 
 export interface ContainerSpec {
   readonly name?: unknown;
@@ -98,8 +97,6 @@ function runsClient(container: Container): boolean {
     !/\b(redis|valkey|keydb|redis-stack)-server\b/.test(commandLine)
   );
 }
-
-export const exporterImage = /(^|\/)(redis|valkey)[-_]exporter(:|@|$)/;
 
 /**
  * Whether the container's image, program or name shows a client, exporter, UI, proxy or operator.
@@ -215,4 +212,15 @@ export function listeningContainer(
   const isCalledSo = ({ name, spec }: Container) =>
     [...wordsIn(name), ...imageWords(spec)].some((word) => /^(redis|valkey)$/.test(word));
   return own ?? served.find(isCalledSo) ?? (containers.length === 1 ? served[0] : undefined);
+}
+
+export const redisWord = /redis|valkey|sentinel/i;
+
+/** The name without that of its Helm release, which all objects of an application may share. */
+export function ownNameOf({ metadata }: KubeObject): string {
+  const labels = asMap(metadata.labels);
+  const release = labels['app.kubernetes.io/instance'] ?? labels.release;
+  const chart = labels['helm.sh/chart'] ?? labels.chart;
+  const isOfOtherChart = typeof chart === 'string' && !redisWord.test(chart);
+  return isOfOtherChart ? metadata.name.replace(`${release}-`, '') : metadata.name;
 }

@@ -1,22 +1,19 @@
 /** How a server is started and gets its password, in words that a snippet may quote. */
+
 import { parseImageName } from '../../kube/image-name.ts';
+import { isPlainImage } from '../../kube/original-image.ts';
 import type { Origin } from '../../kube/resolved/origin.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 import type { PasswordFacts, StartFacts } from '../../model/server-facts.ts';
 import { sensitiveFlag } from '../../model/text/password-names.ts';
+import { plainWord } from '../../model/text/shell-word.ts';
 import { shellStays } from '../../provider/embedded/agent/image/image-facts.ts';
 import type { ImageBase } from '../../provider/embedded/agent/image/image-match.ts';
-import { meantDirective } from './directive-names.ts';
-import { isPlainImage } from './images.ts';
+import { meantDirective } from '../../redis/directive-names.ts';
 import type { Server } from './server.ts';
 import { wordsOf } from './settings.ts';
 import type { Step } from './trace.ts';
-
-/** The text, if it needs no quotes in a shell or in YAML. */
-export function plainWord(text: unknown): string | null {
-  return typeof text === 'string' && /^[\w/][\w./-]{0,252}$/.test(text) ? text : null;
-}
 
 /** `start.sh of ConfigMap redis`; null for a text that is no mounted file. */
 export function fileName({ object, path }: Origin): string | null {

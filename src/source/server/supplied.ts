@@ -6,7 +6,7 @@ import { textOf, type Value } from '../../kube/resolved/value.ts';
 import type { Variable } from '../../kube/resolved/variables.ts';
 import type { Supplier } from '../../model/event/settings.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { isCommonDirective } from './directive-names.ts';
+import { isCommonDirective } from '../../redis/directive-names.ts';
 import type { Server } from './server.ts';
 import { directiveIn, flagsIn, wordsOf } from './settings.ts';
 import {

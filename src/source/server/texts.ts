@@ -4,10 +4,9 @@ import type { DeclaredContainer } from '../../kube/resolved/containers.ts';
 import type { MountedFile } from '../../kube/resolved/files.ts';
 import { type Container, containersOf } from '../../kube/resolved/pod.ts';
 import { isPlain, revealedText, textOf } from '../../kube/resolved/value.ts';
-import { asList, asMap } from '../../model/json-value.ts';
+import { asList, asMap, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { textsIn } from '../select/object-facts.ts';
-import { isCommonDirective } from './directive-names.ts';
+import { isCommonDirective } from '../../redis/directive-names.ts';
 
 /** A script or a configuration file without the lines that are comments. */
 export function withoutComments(text: string): string {

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { fileTest } from '../../kube/file-tests.ts';
 import type { MountedFile } from '../../kube/resolved/files.ts';
 import type { Origin } from '../../kube/resolved/origin.ts';
 import { below, linesBelow } from '../../kube/resolved/origin.ts';
@@ -8,8 +9,6 @@ import { textOf } from '../../kube/resolved/value.ts';
 import type { Environment } from '../../kube/resolved/variables.ts';
 import { valueNamed, writtenAt } from '../../kube/resolved/variables.ts';
 import { asList, asMap } from '../../model/json-value.ts';
-import { fileTest } from './file-tests.ts';
-import { bitnamiLibrary } from './images.ts';
 import {
   arrayMark,
   computed,
@@ -18,7 +17,8 @@ import {
   type ShellCommand,
   substitutionsIn,
   variableMark,
-} from './shell.ts';
+} from '../../model/text/shell.ts';
+import { bitnamiLibrary } from './bitnami.ts';
 
 /** A command that a container may run, with the variables replaced that the manifests decide. */
 export interface Step extends Omit<ShellCommand, 'line' | 'guards'> {

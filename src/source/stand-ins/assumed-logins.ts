@@ -9,6 +9,7 @@ import {
 } from '../../kube/resolved/declared-secrets.ts';
 import { indexOf, textsByKey } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
+import { passwordTemplate } from '../../kube/secret-templates.ts';
 import type { AssumedLogin } from '../../model/application/assumed-login.ts';
 import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -16,7 +17,6 @@ import { serverContainers } from '../parts/declared-servers.ts';
 import { maySelect } from '../parts/redis-service.ts';
 import { namesHost } from '../routes/hosts.ts';
 import type { StandInPassword } from './password.ts';
-import { passwordTemplate } from './secret-templates.ts';
 import { secretUses } from './secret-uses.ts';
 import type { SecretStandIn } from './secrets.ts';
 

@@ -1,10 +1,10 @@
 /** Stand-ins for claims that only production has, such as one that an earlier release left. */
 
 import { namedClaims } from '../../kube/claims.ts';
+import { createdClaims } from '../../kube/declared-pods.ts';
 import { withSourceOf } from '../../kube/manifest-source.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { StandIn } from '../../model/report.ts';
-import { createdClaims } from '../parts/declared-pods.ts';
 
 const kind = 'PersistentVolumeClaim';
 const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };

@@ -1,5 +1,6 @@
 /** Stand-ins for the labels that pods require of their nodes. */
 import { objectError, objectName } from '../../kube/manifest-source.ts';
+import { mapsIn, withMaps } from '../../kube/specs.ts';
 import { UsageError } from '../../model/errors.ts';
 import { asList, asMap, changeAt, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -7,7 +8,6 @@ import { zoneLabel } from '../../model/kube/placement.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { StandIn } from '../../model/report.ts';
 import { nodeArchitecture } from '../../provider/embedded/agent/nodes.ts';
-import { mapsIn, withMaps } from './specs.ts';
 
 export type Labels = Readonly<Record<string, string>>;
 

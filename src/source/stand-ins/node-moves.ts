@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { withSourceOf } from '../../kube/manifest-source.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
+import { counterpart, mapsIn } from '../../kube/specs.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { HiddenChanges } from '../../model/event/fault.ts';
 import { asList, asMap, changeAt } from '../../model/json-value.ts';
@@ -18,7 +19,6 @@ import {
   requiredLabels,
   withoutRequiredLabels,
 } from './node-labels.ts';
-import { counterpart, mapsIn } from './specs.ts';
 
 /** Keeps the pod template changed, so that the pods roll as they do in production. */
 const movedAnnotation = 'redis-k8s-chaos/moved-to-other-nodes';

@@ -1,16 +1,16 @@
 /** The workloads that create a Secret, and whether a stand-in may take their place. */
 
+import { mayWrite, rulesOf } from '../../kube/accounts.ts';
 import { mapImages } from '../../kube/images.ts';
+import { isBatch } from '../../kube/object-facts.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import { indexOf, podSpecOf } from '../../kube/resolved/objects.ts';
-import { asList } from '../../model/json-value.ts';
+import { asList, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupPlan } from '../../model/plan.ts';
 import { whyNoStandIn } from '../../provider/embedded/image-scripts.ts';
 import { secretReferences } from '../login/secret-references.ts';
-import { mayWrite, rulesOf } from '../select/accounts.ts';
 import { podReferences } from '../select/named-objects.ts';
-import { isBatch, textsIn } from '../select/object-facts.ts';
 import { hasWord, podTexts } from '../select/pod-texts.ts';
 import { isUnfilled, makersOf, supportingWorkloads } from '../select/supporting-workloads.ts';
 

@@ -1,12 +1,12 @@
 /** Turns a secret store's CSI volume into the volume of a Secret, which then gets its stand-in. */
 
 import { volumeSecretName } from '../../kube/resolved/declared-secrets.ts';
+import { mapsIn, withMaps } from '../../kube/specs.ts';
 import { asMap, asText, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupPlan } from '../../model/plan.ts';
 import type { StandIn } from '../../model/report.ts';
 import { secretUses } from './secret-uses.ts';
-import { mapsIn, withMaps } from './specs.ts';
 
 /** @param ofSteps the objects of the plan's steps */
 export function withSecretVolumes(

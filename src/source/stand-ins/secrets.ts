@@ -10,7 +10,9 @@ import {
   originOf,
 } from '../../kube/resolved/declared-secrets.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
+import { passwordTemplate } from '../../kube/secret-templates.ts';
 import type { UsageError } from '../../model/errors.ts';
+import { textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupPlan } from '../../model/plan.ts';
 import type { StandIn } from '../../model/report.ts';
@@ -18,11 +20,9 @@ import { shellWord } from '../../model/text/shell-word.ts';
 import { closestName } from '../../model/text/suggestion.ts';
 import { sidecarOwners } from '../parts/sidecar.ts';
 import { variableTest } from '../render/unread-fields.ts';
-import { textsIn } from '../select/object-facts.ts';
 import { certificateFiles } from './certificates.ts';
 import type { StandInPassword } from './password.ts';
 import { omitsKey, secretMakers } from './secret-makers.ts';
-import { passwordTemplate } from './secret-templates.ts';
 import { namesPassword, type SecretUse, secretUses } from './secret-uses.ts';
 
 export interface SecretStandIn extends Exclude<StandIn, { kind: 'claim' }> {

@@ -2,26 +2,19 @@
  * Stand-ins for StorageClasses. The claims keep their class's name, so that an upgrade that changes
  * it is still refused.
  */
+
 import { objectName, withSourceOf } from '../../kube/manifest-source.ts';
 import { isCustomResource } from '../../kube/scope.ts';
+import { counterpart, mapsIn, withMaps } from '../../kube/specs.ts';
+import { classOf, declaredClass, defaultClass } from '../../kube/storage-classes.ts';
 import { quantityOf } from '../../kube/validation/quantity.ts';
 import type { HiddenChanges } from '../../model/event/fault.ts';
 import { asList, asMap, changeAt, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { StandIn } from '../../model/report.ts';
-import { counterpart, mapsIn, withMaps } from './specs.ts';
 
-/** The name of kind's default class. */
-const defaultClass = 'standard';
-const defaultAnnotation = 'storageclass.kubernetes.io/is-default-class';
-const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 /** Holds the original modes of a claim's template, so that a change to them is still refused. */
 const modesAnnotation = 'redis-k8s-chaos/original-access-modes';
-
-function classOf({ storageClassName, storageClass, annotations }: JsonMap): string | null {
-  const name = storageClassName ?? storageClass ?? asMap(annotations)[classAnnotation];
-  return typeof name === 'string' && name !== '' ? name : null;
-}
 
 function isShared({ accessModes }: JsonMap): boolean {
   return asList(accessModes).some((mode) => String(mode).endsWith('Many'));
@@ -68,21 +61,6 @@ export function withStorageStandIns(
 
 const sizePath = ['spec', 'resources', 'requests', 'storage'];
 
-/** The StorageClass that a claim names, or else the default one, if it is among the objects. */
-export function declaredClass(
-  claim: KubeObject,
-  all: readonly KubeObject[],
-): KubeObject | undefined {
-  const name = classOf(asMap(claim.metadata)) ?? classOf(asMap(claim.spec));
-  return all.find(
-    ({ kind, metadata }) =>
-      kind === 'StorageClass' &&
-      (name === null
-        ? String(asMap(metadata.annotations)[defaultAnnotation]) === 'true'
-        : metadata.name === name),
-  );
-}
-
 /**
  * Keeps the old size of each claim that an upgrade grows. Neither the default class nor its copies
  * can expand a volume, so the API server would refuse what production may accept.
@@ -119,23 +97,4 @@ export function withoutGrowth(
     return withSourceOf(changeAt(claim, sizePath, () => from) as KubeObject, claim);
   });
   return { objects, undecided, assumed };
-}
-
-/** Copies of the cluster's default class under other names. */
-export function classesLike(
-  existing: readonly KubeObject[],
-  names: readonly string[],
-): readonly KubeObject[] {
-  const model = existing.find(({ metadata }) => metadata.name === defaultClass);
-  if (model === undefined) return [];
-  const { provisioner, parameters, reclaimPolicy, volumeBindingMode } = model;
-  return names.map((name) => ({
-    apiVersion: 'storage.k8s.io/v1',
-    kind: 'StorageClass',
-    metadata: { name },
-    provisioner,
-    parameters,
-    reclaimPolicy,
-    volumeBindingMode,
-  }));
 }

@@ -5,6 +5,7 @@ import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
+import { forEmbedded } from '../../provider/embedded/adapt-images.ts';
 import { isDefinition, kindDefined } from '../../provider/embedded/agent/apply.ts';
 import { matchImage } from '../../provider/embedded/agent/image/image-match.ts';
 import {
@@ -39,7 +40,6 @@ import { excludeHint, wouldLeaveOut } from '../select/plan-selection.ts';
 import { exposureTo } from '../server/changed-defaults.ts';
 import { type Server, serversOf } from '../server/server.ts';
 import type { Directive } from '../server/settings.ts';
-import { forEmbedded } from './embedded-images.ts';
 
 /**
  * What would end a run on the embedded provider, by that provider's own checks, with the way out.

@@ -2,6 +2,7 @@
 
 import { dependsOnPlacement, findFault } from '../../fault/catalogue.ts';
 import { claimTemplateNames, namedClaims } from '../../kube/claims.ts';
+import { declaredPodCount, declaredPodNames } from '../../kube/declared-pods.ts';
 import { operatorOwner } from '../../kube/owned-workloads.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import { mountAt } from '../../kube/resolved/mounts.ts';
@@ -14,10 +15,10 @@ import { isShipped, type Plan, type ProviderName } from '../../model/plan.ts';
 import { isUsersCluster, providerTraits } from '../../model/provider-traits.ts';
 import { roleOf } from '../../model/target.ts';
 import type { Capability } from '../../provider/provider.ts';
-import { declaredPodCount, declaredPodNames, requireServerPods } from '../parts/declared-pods.ts';
 import { dataServerOf, declaredSentinel } from '../parts/declared-servers.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { proxyOf } from '../parts/services/proxy.ts';
+import { requireServerPods } from '../parts/workloads.ts';
 import { hasOnlyStaticVolumes } from '../scheduling/missing-volumes.ts';
 import { maxNodes } from '../scheduling/unschedulable.ts';
 import { likelyDataFolder } from '../server/likely.ts';
@@ -226,7 +227,10 @@ function missingPod({ fault, target }: FaultStep, facts: DeclaredFacts): string 
 }
 
 /** Whether every server surely starts in this mode. */
-export function allHaveMode({ objects, servers }: DeclaredFacts, mode: 'cluster' | 'standalone'): boolean {
+export function allHaveMode(
+  { objects, servers }: DeclaredFacts,
+  mode: 'cluster' | 'standalone',
+): boolean {
   const saying = serversOf(objects).filter(
     (server) =>
       server.kind === 'data' && settingValue(server, 'cluster-enabled') === (mode === 'cluster'),

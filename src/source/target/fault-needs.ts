@@ -1,4 +1,5 @@
 import { findFault } from '../../fault/catalogue.ts';
+import { isBarePod } from '../../kube/object-facts.ts';
 import { UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { defaultFault, type FaultName } from '../../model/fault.ts';
 import { type FaultStep, stepsOf } from '../../model/fault-step.ts';
@@ -6,7 +7,6 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isShipped, type Plan, type ProviderName, providerNames } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import { capabilitiesOf } from '../../provider/capabilities.ts';
-import { isBarePod } from '../select/object-facts.ts';
 
 /** A plan adjusted to the set-up; `remark` describes the change, or is null without one. */
 interface AdjustedPlan {

@@ -1,3 +1,4 @@
+import { isPullSecret } from '../../kube/images.ts';
 import { isWithdrawn, originalsIn, publicRepository } from '../../kube/original-image.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import { asList, asMap } from '../../model/json-value.ts';
@@ -47,8 +48,4 @@ export function imageWarnings(
         `no public original is known of ${names}, and the manifests lack the pull secret; if kind needs a login, pull each image on this machine and name it with --load-image`,
     ),
   ];
-}
-
-export function isPullSecret({ kind, type }: KubeObject): boolean {
-  return kind === 'Secret' && /^kubernetes\.io\/docker(cfg|configjson)$/.test(String(type));
 }

@@ -5,10 +5,10 @@ import { mappedImage } from '../../kube/images.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { originalOf, startsPlainly } from '../../kube/original-image.ts';
 import { containersOf } from '../../kube/resolved/pod.ts';
+import { mapsIn } from '../../kube/specs.ts';
 import { stepsOf } from '../../model/fault-step.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
-import { mapsIn } from '../stand-ins/specs.ts';
 import { nameOf } from './rollout.ts';
 
 /** The image of a container that runs a data server or a Sentinel, as the manifests name it. */

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { parseImageName } from '../../kube/image-name.ts';
+import { isPullSecret } from '../../kube/images.ts';
 import { allImagesOf } from '../../kube/original-image.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { isPullSecret } from '../target/image-warnings.ts';
 import { nameOf } from './rollout.ts';
 
 export interface NewImages {

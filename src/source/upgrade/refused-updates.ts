@@ -8,12 +8,12 @@ import {
   isLargerClaim,
 } from '../../kube/immutable-fields.ts';
 import { chartOriginOf, objectName, withSourceOf } from '../../kube/manifest-source.ts';
+import { declaredClass } from '../../kube/storage-classes.ts';
 import { isLeftAlone, isRecreatable } from '../../kube/sync-annotations.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { Layout } from '../gitops/flux/layout.ts';
 import { Repository } from '../gitops/repository.ts';
-import { declaredClass } from '../stand-ins/storage.ts';
 
 /** @param beside the objects among which a claim's StorageClass may be */
 export function refusedUpdates(

@@ -13,10 +13,10 @@ import {
   rememberChartOrigin,
 } from '../../kube/manifest-source.ts';
 import { isEncrypted, textsByKey } from '../../kube/resolved/objects.ts';
+import { textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { notTestedPrefix } from '../../model/report.ts';
 import { chartError, type RenderedChart, renderedChart } from '../render/chart.ts';
-import { textsIn } from '../select/object-facts.ts';
 import type { Surroundings } from '../select/plan-selection.ts';
 
 type Previous = NonNullable<Surroundings['previous']>;

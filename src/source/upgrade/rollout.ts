@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Rollout } from '../../fault/fault.ts';
 import { rolloutObstacle } from '../../fault/pods/rolling-restart.ts';
+import { declaredPodNames } from '../../kube/declared-pods.ts';
 import {
   hookEvents,
   isConfiguration,
@@ -8,6 +9,7 @@ import {
   isRewrittenHook,
 } from '../../kube/helm/chart-hooks.ts';
 import { immutableChanges } from '../../kube/immutable-fields.ts';
+import { asksForReload } from '../../kube/reloader.ts';
 import { textsByKey } from '../../kube/resolved/objects.ts';
 import { portsOf } from '../../kube/service-ports.ts';
 import {
@@ -23,12 +25,10 @@ import { changesReplicaCount, type HiddenChanges, type Resize } from '../../mode
 import { asMap, isMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { replicasOf } from '../../model/kube/workload.ts';
-import { declaredPodNames } from '../parts/declared-pods.ts';
 import { declaredSentinel } from '../parts/declared-servers.ts';
 import { partLabel } from '../parts/part.ts';
 import type { SetupChart } from '../source.ts';
 import type { OperatorChange } from '../step.ts';
-import { asksForReload } from './reloader.ts';
 
 /** A rollout with what the report says about it. */
 export interface DescribedRollout extends Rollout {

@@ -4,12 +4,6 @@ import type { Plan } from '../../model/plan.ts';
 import { isReleaseFile } from '../../model/release-file.ts';
 import { releaseName } from '../render/chart.ts';
 
-/** Whether the plan names a set-up to roll out. */
-export function hasUpgrade({ faults }: Plan): boolean {
-  const { toManifests, toChart, toChartVersion, toValues, toSet, toSteps } = faults;
-  return (toManifests ?? toChart ?? toChartVersion ?? toValues ?? toSet ?? toSteps) !== undefined;
-}
-
 /**
  * The plan that would install the new set-up, in the same namespace and as the same release.
  * @param installed the name of the first release, which a GitOps file may have declared

@@ -4,8 +4,8 @@ import { snapshotPath } from '../../../src/init/plan/plan-file.ts';
 import { snapshotOf } from '../../../src/init/snapshot/snapshot.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { textsByKey } from '../../../src/kube/resolved/objects.ts';
+import { uncheckedChanges } from '../../../src/kube/snapshot-annotations.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
-import { uncheckedChanges } from '../../../src/source/snapshot-remarks.ts';
 import { folderWith, service } from '../cli/searched-repository.ts';
 import { repository } from './init-repository.ts';
 

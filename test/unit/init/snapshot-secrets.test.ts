@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { snapshotOf } from '../../../src/init/snapshot/snapshot.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { textsByKey } from '../../../src/kube/resolved/objects.ts';
+import { uncheckedChanges } from '../../../src/kube/snapshot-annotations.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
-import { uncheckedChanges } from '../../../src/source/snapshot-remarks.ts';
 import { unknownValues } from '../../support/unknown-values.ts';
 import { service } from '../cli/searched-repository.ts';
 

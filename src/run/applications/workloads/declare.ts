@@ -1,5 +1,6 @@
 /** What the manifests say about the user's workloads. */
 import { hookEvents } from '../../../kube/helm/chart-hooks.ts';
+import { groupOf, isBatch } from '../../../kube/object-facts.ts';
 import { placeOf } from '../../../kube/place.ts';
 import { indexSource, podSpecOf } from '../../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../../kube/scope.ts';
@@ -10,7 +11,6 @@ import { neighboursOf } from '../../../source/parts/neighbours.ts';
 import { markedPart, selects } from '../../../source/parts/redis-service.ts';
 import { redisPort, sentinelPort } from '../../../source/parts/server-container.ts';
 import { routingAround } from '../../../source/routes/routing.ts';
-import { groupOf, isBatch } from '../../../source/select/object-facts.ts';
 import {
   maySteerTraffic,
   supportingWorkloads,

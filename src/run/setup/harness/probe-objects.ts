@@ -2,6 +2,7 @@
 
 import { createHmac } from 'node:crypto';
 import { withoutSidecars } from '../../../kube/no-sidecars.ts';
+import { withSecret } from '../../../kube/secret.ts';
 import { observerManifests } from '../../../kube/shipped.ts';
 import type { ProbePlan, UrlTarget } from '../../../model/application/probes/probe.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../../model/json-value.ts';
@@ -11,7 +12,6 @@ import { isUsersCluster } from '../../../model/provider-traits.ts';
 import { type ProbeRequest, requestVariable } from '../../../pod/prober.ts';
 import type { Credentials } from '../../../source/login/credentials.ts';
 import { withPassword } from '../../../source/login/password.ts';
-import { withSecret } from '../../../source/login/secret.ts';
 import { withTls } from '../../../source/login/tls-files.ts';
 import { probeLabel, withPartLabel } from '../../../source/parts/part.ts';
 import { addressOf, type ProbedSetup } from '../../../source/probe-targets.ts';

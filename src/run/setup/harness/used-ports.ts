@@ -3,7 +3,7 @@
 import { podTemplatePath } from '../../../kube/pod-template.ts';
 import { podSpecOf, textsByKey } from '../../../kube/resolved/objects.ts';
 import { portsOf } from '../../../kube/service-ports.ts';
-import { asList, asMap, type JsonMap } from '../../../model/json-value.ts';
+import { asList, asMap, type JsonMap, textsIn } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { defaultAppService, type Plan } from '../../../model/plan.ts';
 import { isUsersCluster } from '../../../model/provider-traits.ts';
@@ -13,7 +13,6 @@ import { proxyService } from '../../../source/parts/services/proxy.ts';
 import type { ServerWorkloads } from '../../../source/parts/workloads.ts';
 import { probedObjects } from '../../../source/probe-targets.ts';
 import { routingAround } from '../../../source/routes/routing.ts';
-import { textsIn } from '../../../source/select/object-facts.ts';
 import { hasWord } from '../../../source/select/pod-texts.ts';
 import { isExposed } from './exposure.ts';
 import type { Openings } from './network-policies.ts';

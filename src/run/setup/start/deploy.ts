@@ -1,5 +1,6 @@
 import { startAllowance } from '../../../expectations/start-allowance.ts';
 import { textsByKey } from '../../../kube/resolved/objects.ts';
+import { howToCheckChanges, uncheckedChanges } from '../../../kube/snapshot-annotations.ts';
 import type { PodState } from '../../../model/kube/pod.ts';
 import type { Target } from '../../../pod/observer/observer-protocol.ts';
 import { storedManifests } from '../../../redact/stored-manifests.ts';
@@ -11,7 +12,6 @@ import { serviceClients } from '../../../source/parts/services/service-clients.t
 import { recoveringWorkloads, workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { placesOf } from '../../../source/places.ts';
 import { factsOfServers } from '../../../source/server-facts.ts';
-import { howToCheckChanges, uncheckedChanges } from '../../../source/snapshot-remarks.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import type { ObservedContext, RunContext } from '../../context.ts';

@@ -1,9 +1,9 @@
+import { classesLike } from '../../../kube/storage-classes.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { StandIn } from '../../../model/report.ts';
 import type { Setup } from '../../../source/setup.ts';
-import { classesLike } from '../../../source/stand-ins/storage.ts';
 import type { RunContext } from '../../context.ts';
 
 /**

@@ -1,12 +1,12 @@
 /** Chooses the Service for a client with one address, by what the manifests show. */
 
 import { isMasterServiceName } from '../../../expectations/master-service.ts';
+import { podLabelsOf } from '../../../kube/object-facts.ts';
 import { indexOf } from '../../../kube/resolved/objects.ts';
 import { isHeadless } from '../../../kube/service-ports.ts';
 import { compareNames, type KubeObject } from '../../../model/kube/kube-object.ts';
 import { serviceLabels } from '../../../model/kube/label-selector.ts';
 import { replicasOf } from '../../../model/kube/workload.ts';
-import { podLabelsOf } from '../../select/object-facts.ts';
 import { podTexts } from '../../select/pod-texts.ts';
 import { serversOf, settingValue } from '../../server/server.ts';
 import { declaredPorts, redisPort } from '../../server/signs.ts';

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { secretValueOf } from '../../../../src/kube/secret.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Plan, SetupPlan } from '../../../../src/model/plan.ts';
 import type { RunContext } from '../../../../src/run/context.ts';
@@ -7,7 +8,6 @@ import {
   upgradedCredentials,
 } from '../../../../src/run/setup/login/pending-login.ts';
 import { candidatesOf } from '../../../../src/source/login/candidates.ts';
-import { secretValueOf } from '../../../../src/source/login/secret.ts';
 import {
   missingSecretError,
   requireSecrets,

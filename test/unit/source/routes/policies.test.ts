@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { blockingPolicy } from '../../../../src/kube/blocking-policy.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { indexOf } from '../../../../src/kube/resolved/objects.ts';
 import { comparisonContext, lintObjects } from '../../../../src/lint/findings.ts';
 import { failsOn } from '../../../../src/lint/gate.ts';
 import { planTries } from '../../../../src/run/routes/plan-tries.ts';
 import { routingOfSetup } from '../../../../src/source/routes/routing.ts';
-import { blockingPolicy } from '../../../../src/source/select/blocking-policy.ts';
 import { selectRedis } from '../../../../src/source/select/select-redis.ts';
 import { object, service, workload } from '../../cli/searched-repository.ts';
 

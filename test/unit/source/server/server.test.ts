@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { positionOf } from '../../../../src/kube/manifest-source.ts';
+import { parseShell } from '../../../../src/model/text/shell.ts';
 import { serversOf } from '../../../../src/source/server/server.ts';
-import { parseShell } from '../../../../src/source/server/shell.ts';
 import { manifestText, mounts, objectsWith, type Parts } from '../../lint/build.ts';
 
 /** Goal: the model gives a setting's value only where the manifests decide it. */

@@ -1,15 +1,15 @@
 /** Evaluates NetworkPolicies on manifests. What only a cluster knows counts as allowed. */
 
-import { directionsOf, selectorOf } from '../../kube/egress.ts';
-import type { SourceIndex } from '../../kube/resolved/objects.ts';
-import { podSpecOf } from '../../kube/resolved/objects.ts';
-import { portNumber } from '../../kube/service-ports.ts';
-import { cachedByObject } from '../../model/collections.ts';
-import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { expressionsOf, matchesSelector, satisfies } from '../../model/kube/label-selector.ts';
+import { cachedByObject } from '../model/collections.ts';
+import { asList, asMap, type JsonMap } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { expressionsOf, matchesSelector, satisfies } from '../model/kube/label-selector.ts';
+import { directionsOf, selectorOf } from './egress.ts';
 import { groupOf, podLabelsOf } from './object-facts.ts';
 import { indexBySelector } from './pod-selectors.ts';
+import type { SourceIndex } from './resolved/objects.ts';
+import { podSpecOf } from './resolved/objects.ts';
+import { portNumber } from './service-ports.ts';
 
 interface Connection {
   readonly from: KubeObject;

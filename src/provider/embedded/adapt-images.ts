@@ -1,3 +1,4 @@
+import { exporterImage, exporterPort } from '../../kube/images.ts';
 import { withSourceOf } from '../../kube/manifest-source.ts';
 import { originalsIn } from '../../kube/original-image.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
@@ -5,8 +6,7 @@ import { withReplacedImages } from '../../kube/replaced-images.ts';
 import { containersIn, type DeclaredContainer } from '../../kube/resolved/containers.ts';
 import { asList, asMap, changeAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { matchImage } from '../../provider/embedded/agent/image/image-match.ts';
-import { exporterImage, exporterPort } from '../server/signs.ts';
+import { matchImage } from './agent/image/image-match.ts';
 
 interface ForEmbedded {
   readonly objects: readonly KubeObject[];

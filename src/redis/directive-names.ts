@@ -1,5 +1,5 @@
-import { editDistance } from '../../model/text/suggestion.ts';
-import { backportedOptions, listedUpTo, versionsByDirective } from '../../redis/versions.ts';
+import { editDistance } from '../model/text/suggestion.ts';
+import { backportedOptions, listedUpTo, versionsByDirective } from './versions.ts';
 
 const newest = Object.entries(listedUpTo).map((version) => version.join(' '));
 /** The directives of both families, without short words such as `port`, which other programs have. */

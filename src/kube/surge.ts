@@ -1,6 +1,6 @@
-import { asMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { replicasOf } from '../../model/kube/workload.ts';
+import { asMap } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { replicasOf } from '../model/kube/workload.ts';
 
 /** Whether a Deployment's rollout stops no old pod before a new one is ready. */
 export function startsBeforeStop({ kind, spec }: KubeObject): boolean {

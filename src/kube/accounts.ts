@@ -1,7 +1,7 @@
-import type { SourceIndex } from '../../kube/resolved/objects.ts';
-import { podSpecOf } from '../../kube/resolved/objects.ts';
-import { asList, asMap, type JsonMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { asList, asMap, type JsonMap } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import type { SourceIndex } from './resolved/objects.ts';
+import { podSpecOf } from './resolved/objects.ts';
 
 export function accountOf(workload: KubeObject): string {
   const { serviceAccountName, serviceAccount } = podSpecOf(workload);

@@ -1,14 +1,14 @@
-import type { SourceIndex } from '../../kube/resolved/objects.ts';
-import { containerPortsOf, portsOf } from '../../kube/service-ports.ts';
-import { asMap, type JsonMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { asMap, type JsonMap } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
 import {
   expressionsOf,
   type Requirement,
   satisfies,
   serviceLabels,
-} from '../../model/kube/label-selector.ts';
+} from '../model/kube/label-selector.ts';
 import { isBatch, podLabelsOf } from './object-facts.ts';
+import type { SourceIndex } from './resolved/objects.ts';
+import { containerPortsOf, portsOf } from './service-ports.ts';
 
 const podNameLabel = 'statefulset.kubernetes.io/pod-name';
 /** Kubernetes adds these labels to a workload's pods. */

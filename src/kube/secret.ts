@@ -1,8 +1,8 @@
-import { podTemplatePath } from '../../kube/pod-template.ts';
-import { textsByKey } from '../../kube/resolved/objects.ts';
-import { UsageError } from '../../model/errors.ts';
-import { changeAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { UsageError } from '../model/errors.ts';
+import { changeAt } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { podTemplatePath } from './pod-template.ts';
+import { textsByKey } from './resolved/objects.ts';
 
 /**
  * The value under a key of one of the manifests' Secrets, as text.

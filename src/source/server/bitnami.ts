@@ -1,30 +1,12 @@
-/** What is known of the servers' images: their files, and how Bitnami's starts. */
+/** How Bitnami's image starts a server. */
 
-import { bitnamiProduct, publicRepository } from '../../kube/original-image.ts';
+import { bitnamiProduct } from '../../kube/original-image.ts';
 import type { Origin } from '../../kube/resolved/origin.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { asList } from '../../model/json-value.ts';
 
-/** Whether the image's entry point only starts the server, in /data. */
-export function isPlainImage(image: string): boolean {
-  return /^(redis|valkey\/valkey)$/.test(publicRepository(image) ?? '');
-}
-
 /** These scripts only define functions. */
 export const bitnamiLibrary = /^\/opt\/bitnami\/scripts\/lib(os|log|validations|file)\.sh$/;
-
-const systemFolder =
-  /^\/(s?bin|boot|data|dev|etc|home|lib\w*|media|mnt|opt|proc|root|run|srv|sys|tmp|usr|var|\.\w+)(\/|$)/;
-
-/** The official images have the usual folders of Linux, and no configuration for the server. */
-export function imageLacks({ spec }: Container, path: string): boolean {
-  return (
-    isPlainImage(String(spec.image)) &&
-    // /var/run links to /run, so a mount may be under either name.
-    !/^(\/var)?\/run\//.test(path) &&
-    (!systemFolder.test(path) || /(redis|valkey|sentinel).*\.(conf|acl)$/.test(path))
-  );
-}
 
 interface Written {
   readonly text: string;

@@ -1,8 +1,8 @@
-import { objectName, withSourceOf } from '../../kube/manifest-source.ts';
-import { podTemplatePath } from '../../kube/pod-template.ts';
-import { isCustomResource } from '../../kube/scope.ts';
-import { isMap, type JsonMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { isMap, type JsonMap } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { objectName, withSourceOf } from './manifest-source.ts';
+import { podTemplatePath } from './pod-template.ts';
+import { isCustomResource } from './scope.ts';
 
 /** The same object in the other set-up of an upgrade. */
 export function counterpart(

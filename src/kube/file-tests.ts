@@ -1,10 +1,11 @@
-/** Decides from the mounts whether a container has a file. */
+/** Decides from the mounts and the image whether a container has a file. */
+
 import { posix } from 'node:path';
-import { mountAt } from '../../kube/resolved/mounts.ts';
-import type { Container } from '../../kube/resolved/pod.ts';
-import { asMap, fieldAt } from '../../model/json-value.ts';
-import { imageLacks } from './images.ts';
-import { computed, type ShellCommand } from './shell.ts';
+import { asMap, fieldAt } from '../model/json-value.ts';
+import { computed, type ShellCommand } from '../model/text/shell.ts';
+import { isPlainImage } from './original-image.ts';
+import { mountAt } from './resolved/mounts.ts';
+import type { Container } from './resolved/pod.ts';
 
 type Command = Pick<ShellCommand, 'words' | 'output'>;
 
@@ -61,4 +62,17 @@ function mayChange(commands: readonly Command[], path: string): boolean {
 export function mayBeInjected({ podOrigin: { object, path } }: Container): boolean {
   const annotations = asMap(fieldAt(object, [...path.slice(0, -1), 'metadata', 'annotations']));
   return Object.keys(annotations).some((key) => /inject|vault/.test(key));
+}
+
+const systemFolder =
+  /^\/(s?bin|boot|data|dev|etc|home|lib\w*|media|mnt|opt|proc|root|run|srv|sys|tmp|usr|var|\.\w+)(\/|$)/;
+
+/** The official images have the usual folders of Linux, and no configuration for the server. */
+function imageLacks({ spec }: Container, path: string): boolean {
+  return (
+    isPlainImage(String(spec.image)) &&
+    // /var/run links to /run, so a mount may be under either name.
+    !/^(\/var)?\/run\//.test(path) &&
+    (!systemFolder.test(path) || /(redis|valkey|sentinel).*\.(conf|acl)$/.test(path))
+  );
 }

@@ -1,8 +1,8 @@
 /** The templates of an ExternalSecret that spell out a file and leave only its passwords open. */
 
-import type { DeclaredSecret } from '../../kube/resolved/declared-secrets.ts';
-import { asList, asMap, asText, valueAt } from '../../model/json-value.ts';
-import { valuesByPattern } from '../../model/text/secret-patterns.ts';
+import { asList, asMap, asText, valueAt } from '../model/json-value.ts';
+import { valuesByPattern } from '../model/text/secret-patterns.ts';
+import type { DeclaredSecret } from './resolved/declared-secrets.ts';
 
 interface PasswordTemplate {
   /** The fetched keys that the template prints. */

@@ -1,10 +1,9 @@
-/** The servers' pods, where the manifests decide them. */
-import { claimTemplateNames } from '../../kube/claims.ts';
-import { objectName, positionOf } from '../../kube/manifest-source.ts';
-import { UsageError } from '../../model/errors.ts';
-import { valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { replicasOf } from '../../model/kube/workload.ts';
+/** A workload's pods and claims, where the manifests decide them. */
+
+import { valueAt } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { replicasOf } from '../model/kube/workload.ts';
+import { claimTemplateNames } from './claims.ts';
 
 /** How many pods the workloads have; null where the nodes, an autoscaler or an operator decide. */
 export function declaredPodCount(
@@ -29,20 +28,6 @@ export function declaredPodNames(workload: KubeObject, atLeast = 0): readonly st
   const start = Number(valueAt(spec, ['ordinals', 'start']) ?? 0);
   const length = Math.min(Math.max(replicasOf(workload), atLeast), maxPods);
   return Array.from({ length }, (_, at) => `${metadata.name}-${start + at}`);
-}
-
-/** @throws UsageError when every server is scaled to zero */
-export function requireServerPods(
-  objects: readonly KubeObject[],
-  servers: readonly KubeObject[],
-): void {
-  const [first] = servers;
-  if (first === undefined || declaredPodCount(objects, servers) !== 0) return;
-  const position = positionOf(first, ['spec', 'replicas']);
-  throw new UsageError(
-    `there is no Redis pod: ${objectName(first)} asks for none (replicas: 0); set replicas to the number to test`,
-    { kind: 'no-server-pods', ...(position && { position }) },
-  );
 }
 
 /** The claims that an object declares. A template has one for each pod. */

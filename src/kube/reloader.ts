@@ -1,6 +1,6 @@
-import { asMap, asText, type JsonMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { goPattern } from '../../platform/go-pattern.ts';
+import { asMap, asText, type JsonMap, valueAt } from '../model/json-value.ts';
+import type { KubeObject } from '../model/kube/kube-object.ts';
+import { goPattern } from '../platform/go-pattern.ts';
 
 const domain = 'reloader.stakater.com';
 
