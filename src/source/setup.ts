@@ -10,7 +10,7 @@ import type { StandIn } from '../model/report.ts';
 import type { ServerFacts } from '../model/server-facts.ts';
 import type { Credentials, OpenQuestions } from './login/credentials.ts';
 import type { ServerChoice } from './parts/part.ts';
-import type { ChosenService } from './parts/services/choose-service.ts';
+import type { ServicePort } from './parts/redis-service.ts';
 import type { routingAround } from './routes/routing.ts';
 import type { SetupChart } from './source.ts';
 import type { ImageChange } from './upgrade/image-changes.ts';
@@ -157,4 +157,13 @@ export interface Access {
   readonly page: 'public' | 'token' | 'none';
   /** The names of the Services to which the observer may connect. */
   readonly services: readonly string[];
+}
+
+export interface ChosenService extends ServicePort {
+  /** Follows "because". */
+  readonly reason: string;
+  /** The other Services of the data port; left out where the choice was not among those. */
+  readonly others?: readonly string[];
+  /** Set for a proxy that the run chose by itself over the Sentinels. */
+  readonly overSentinels?: true;
 }

@@ -4,7 +4,6 @@ import { describeError, WriteError } from '../../model/errors.ts';
 import type { SnapshotEvent } from '../../model/event/fault.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import { redactByPattern } from '../../model/text/secret-patterns.ts';
-import { nodeTimeoutElsewhere } from '../../source/parts/node-timeout.ts';
 import { dataEndsWithPod, mayLoseDataOnRestart } from '../../source/parts/restart-data-loss.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
 import { diskFacts, nothingOnDisk } from '../../stored/disk-facts.ts';
@@ -12,6 +11,7 @@ import type { TopologyContext } from '../context.ts';
 import { recordProfiles } from '../profile/record-profiles.ts';
 import { type RedisServer, redisServers } from '../watch/world.ts';
 import { recordKeyspaces } from './keyspace.ts';
+import { nodeTimeoutElsewhere } from './node-timeout.ts';
 
 /** Saves every pod's nodes.conf, INFO and settings as files, and as events for the checker. */
 export async function takeSnapshots(

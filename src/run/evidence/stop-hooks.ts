@@ -1,5 +1,5 @@
-import { failoverHooks, preStopHooks } from '../../source/parts/pre-stop-hooks.ts';
 import type { TopologyContext } from '../context.ts';
+import { failoverHooks, preStopHooks } from '../setup/pre-stop-hooks.ts';
 import { type KubeEvent, listEvents } from '../setup/start/kube-events.ts';
 
 type HookContext = Pick<TopologyContext, 'provider' | 'recorder' | 'signal' | 'redact' | 'setup'>;

@@ -2,9 +2,9 @@ import { runLabel } from '../../kube/labels.ts';
 import { podState } from '../../kube/pod-state.ts';
 import { describeError } from '../../model/errors.ts';
 import { waitFor } from '../../platform/wait.ts';
-import { preStopHooks } from '../../source/parts/pre-stop-hooks.ts';
 import { isLasting } from '../../topology/state.ts';
 import type { ObservedContext } from '../context.ts';
+import { preStopHooks } from '../setup/pre-stop-hooks.ts';
 import { sentinelOf, serverOf } from '../watch/world.ts';
 
 const timeoutMs = 40_000;

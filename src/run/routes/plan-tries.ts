@@ -7,7 +7,6 @@ import type { RouteTry, TriedClient, TriedRoute } from '../../model/application/
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isTurnedOff } from '../../source/routes/connection.ts';
-import { followIntervalMs } from '../../source/routes/follow-interval.ts';
 import { hasVariable } from '../../source/routes/hosts.ts';
 import { mentionCount } from '../../source/routes/master-names.ts';
 import type { Address, Login, Route, Routing } from '../../source/routes/route.ts';
@@ -18,6 +17,7 @@ import { likelyNumber } from '../../source/server/likely.ts';
 import { redisWord } from '../../source/server/signs.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { Dial, DialLogin } from './dial.ts';
+import { followIntervalMs } from './follow-interval.ts';
 
 interface PlannedRoute extends Omit<TriedRoute, keyof RouteTry> {
   /** For each address: what to dial, or the result if no connection is needed. */

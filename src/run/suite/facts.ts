@@ -7,7 +7,6 @@ import { defaultFault, type FaultClass } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
 import { keepingConfinement } from '../../model/provider-traits.ts';
 import { canFailOver } from '../../model/redundancy.ts';
-import { inferredClaims } from '../../source/parts/inferred-claims.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
 import { declaredRedundancy } from '../../source/parts/redundancy.ts';
 import { installOnly } from '../../source/plan-from.ts';
@@ -18,6 +17,7 @@ import { checkPlan } from '../check-plan.ts';
 import { launch } from '../launch.ts';
 import type { SetupFacts } from './choice.ts';
 import { planOf } from './choice.ts';
+import { inferredClaims } from './inferred-claims.ts';
 
 export interface SuiteFacts extends SetupFacts {
   /** As the user's files declare it. */

@@ -1,9 +1,9 @@
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import { type ChangedFile, changedFiles } from '../../../source/upgrade/changed-files.ts';
 import type { TopologyContext } from '../../context.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { stallExtension } from '../../watch/stall-aware-wait.ts';
+import { type ChangedFile, changedFiles } from './changed-files.ts';
 import { livePodsOf } from './upgrade-workloads.ts';
 
 /** By default the kubelet updates a pod's volumes every 60 to 90 s. */

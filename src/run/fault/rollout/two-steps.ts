@@ -4,7 +4,6 @@ import { isMostlyStalled } from '../../../expectations/host-stall.ts';
 import { withRestartAnnotation } from '../../../fault/pods/rolling-restart.ts';
 import { sum } from '../../../model/collections.ts';
 import type { FirstStepEvent } from '../../../model/event/fault.ts';
-import { changedFiles, noticedWithinMs } from '../../../source/upgrade/changed-files.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';
 import type { Expectation } from '../../../topology/topology.ts';
 import { violationText } from '../../../topology/violation-text/violation-text.ts';
@@ -19,6 +18,7 @@ import { stallExtension, transferExtension } from '../../watch/stall-aware-wait.
 import type { ConsumersInFault } from '../recovery/await-applications.ts';
 import { appliedUpgrade, currentExpectation } from './applied-upgrade.ts';
 import { awaitFirstServers } from './await-rollout.ts';
+import { changedFiles, noticedWithinMs } from './changed-files.ts';
 import { awaitMountedFiles } from './mounted-files.ts';
 import { rejectedPasswords, rememberValues } from './old-values.ts';
 import { awaitWorkloadsOfStep, workloadsAfterFirstStep } from './upgrade-workloads.ts';

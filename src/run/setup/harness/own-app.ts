@@ -10,14 +10,12 @@ import {
   sentinelService,
 } from '../../../source/parts/redis-service.ts';
 import {
-  type ChosenService,
-  chooseService,
-} from '../../../source/parts/services/choose-service.ts';
-import {
   clientsProxy,
   proxyService,
   undecidedProxy,
 } from '../../../source/parts/services/proxy.ts';
+import type { ChosenService } from '../../../source/setup.ts';
+import { chooseService } from './choose-service.ts';
 
 /** What our hit-counter should connect to, from the manifests. */
 interface OwnAppInput extends Pick<LoadPlan, 'through' | 'waitReplicas' | 'pods' | 'workload'> {

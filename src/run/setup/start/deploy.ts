@@ -6,7 +6,6 @@ import type { Target } from '../../../pod/observer/observer-protocol.ts';
 import { storedManifests } from '../../../redact/stored-manifests.ts';
 import { authorityOf } from '../../../redis/address.ts';
 import { declaredFacts } from '../../../source/declared-facts.ts';
-import { preStopHooks } from '../../../source/parts/pre-stop-hooks.ts';
 import { markedPart, serversIn } from '../../../source/parts/redis-service.ts';
 import { serviceClients } from '../../../source/parts/services/service-clients.ts';
 import { recoveringWorkloads, workloadsOf } from '../../../source/parts/wanted-pods.ts';
@@ -22,6 +21,7 @@ import { watchRefusedStarts } from '../../watch/refused-starts.ts';
 import { type RedisServer, sentinelOf, serverOf } from '../../watch/world.ts';
 import { observerTokenIn } from '../harness/access.ts';
 import { awaitsLogin, withLiveSecrets } from '../login/log-in.ts';
+import { preStopHooks } from '../pre-stop-hooks.ts';
 import { observerStarted } from './ready.ts';
 
 /** Applies all objects and saves them in the report, without what may be a secret. */

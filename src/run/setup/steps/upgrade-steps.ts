@@ -2,11 +2,6 @@
 
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { OperatorChange, StepChange, StepChart } from '../../../source/step.ts';
-import {
-  besideChart,
-  changedObjects,
-  isRepeatedTask,
-} from '../../../source/upgrade/operator-rollout.ts';
 import { renderedAsUpgrade } from '../../../source/upgrade/render-upgrade.ts';
 import type { RunContext } from '../../context.ts';
 import { providerFor } from '../../context.ts';
@@ -17,6 +12,7 @@ import {
   openInstaller,
 } from '../chart/installer.ts';
 import { among, helmObjects, releaseObjects } from '../chart/release-steps.ts';
+import { besideChart, changedObjects, isRepeatedTask } from '../upgrade/operator-change.ts';
 import { runSteps } from './run-steps.ts';
 
 /**

@@ -17,15 +17,15 @@ import type { Where } from '../../../source/source.ts';
 import { standInFields } from '../../../source/stand-ins/stand-ins.ts';
 import { type PreparedSteps, withStepStandIns } from '../../../source/stand-ins/steps.ts';
 import type { OperatorChange } from '../../../source/step.ts';
+import { nameOf, objectsAfter } from '../../../source/upgrade/rollout.ts';
+import { blameNextSetup, upgradedPlan } from '../../../source/upgrade/upgraded-plan.ts';
+import { upgradedCredentials } from '../login/pending-login.ts';
 import {
   changedObjects,
   operatorChange,
   rolloutOfChange,
   rolloutOfStep,
-} from '../../../source/upgrade/operator-rollout.ts';
-import { nameOf, objectsAfter } from '../../../source/upgrade/rollout.ts';
-import { blameNextSetup, upgradedPlan } from '../../../source/upgrade/upgraded-plan.ts';
-import { upgradedCredentials } from '../login/pending-login.ts';
+} from './operator-change.ts';
 import {
   changesPassword,
   type PreparedSetup,

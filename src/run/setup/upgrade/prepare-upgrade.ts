@@ -12,7 +12,6 @@ import { placesOf } from '../../../source/places.ts';
 import { factsOfServers } from '../../../source/server-facts.ts';
 import type { Setup } from '../../../source/setup.ts';
 import type { Source } from '../../../source/source.ts';
-import { hiddenChanges } from '../../../source/stand-ins/hidden-changes.ts';
 import type { Completed } from '../../../source/stand-ins/stand-ins.ts';
 import {
   changesBetween,
@@ -23,6 +22,7 @@ import { isOfArgoCd } from '../../../source/upgrade/render-upgrade.ts';
 import { nameOf, objectsAfter, rolloutBetween } from '../../../source/upgrade/rollout.ts';
 import { loadPolicies, type Openings, ownPodsPolicies } from '../harness/network-policies.ts';
 import { keepsTlsAccess } from '../login/renewed-certificate.ts';
+import { hiddenChanges } from './hidden-changes.ts';
 import { labelRecreatable } from './recreate.ts';
 
 /** A set-up, with what is needed to compare it with another. */

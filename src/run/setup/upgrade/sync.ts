@@ -15,11 +15,11 @@ import { workloadOf } from '../../../model/kube/pod.ts';
 import { replicasOf } from '../../../model/kube/workload.ts';
 import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';
-import { firstServerWave, isSyncTask, lateObjects } from '../../../source/upgrade/sync-waves.ts';
 import type { RunContext } from '../../context.ts';
 import { waitExcludingStalls } from '../../watch/stall-aware-wait.ts';
 import { awaitEnd, type ChartContext, withoutTtl } from '../chart/hooks.ts';
 import { applyOrRecreate, recreatedJobs, removeObject } from './recreate.ts';
+import { firstServerWave, isSyncTask, lateObjects } from './sync-waves.ts';
 
 /** The default of `progressDeadlineSeconds`. */
 const readyTimeoutMs = 600_000;

@@ -4,9 +4,9 @@ import { describe, expect, it } from 'vitest';
 import { textsByKey } from '../../../../src/kube/resolved/objects.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
 import { findOnPath } from '../../../../src/platform/find-on-path.ts';
+import { hiddenChanges } from '../../../../src/run/setup/upgrade/hidden-changes.ts';
 import { loadManifests, readManifests } from '../../../../src/source/render/manifests.ts';
 import { selectRedis } from '../../../../src/source/select/select-redis.ts';
-import { hiddenChanges } from '../../../../src/source/stand-ins/hidden-changes.ts';
 import { type Completed, withStandIns } from '../../../../src/source/stand-ins/stand-ins.ts';
 import { folderOf } from '../../kube/manifest-files.ts';
 

@@ -4,7 +4,7 @@ import { leftOutClients } from '../../../../src/init/plan/clients.ts';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { comparisonContext, lintObjects } from '../../../../src/lint/findings.ts';
 import { planTries } from '../../../../src/run/routes/plan-tries.ts';
-import { chooseService } from '../../../../src/source/parts/services/choose-service.ts';
+import { chooseService } from '../../../../src/run/setup/harness/choose-service.ts';
 import { namesHost } from '../../../../src/source/routes/hosts.ts';
 import { defectOf } from '../../../../src/source/routes/route.ts';
 import { routingOfSetup } from '../../../../src/source/routes/routing.ts';

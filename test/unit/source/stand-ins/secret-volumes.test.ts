@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { podSpecOf, textsByKey } from '../../../../src/kube/resolved/objects.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
-import { hiddenChanges } from '../../../../src/source/stand-ins/hidden-changes.ts';
+import { hiddenChanges } from '../../../../src/run/setup/upgrade/hidden-changes.ts';
 import { type Completed, withStandIns } from '../../../../src/source/stand-ins/stand-ins.ts';
 
 const driver = 'secrets-store.csi.k8s.io';

@@ -3,11 +3,11 @@ import { describe, expect, test } from 'vitest';
 import { textsByKey } from '../../../../src/kube/resolved/objects.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
+import { hiddenChanges } from '../../../../src/run/setup/upgrade/hidden-changes.ts';
 import { requireConfigMaps } from '../../../../src/source/login/secret-references.ts';
 import { requireAccess } from '../../../../src/source/parts/server-access.ts';
 import { selectRedis } from '../../../../src/source/select/select-redis.ts';
 import { blankPasswordStandIns } from '../../../../src/source/stand-ins/blank-passwords.ts';
-import { hiddenChanges } from '../../../../src/source/stand-ins/hidden-changes.ts';
 import { nodeLabelsFor } from '../../../../src/source/stand-ins/node-labels.ts';
 import { standInFields, withStandIns } from '../../../../src/source/stand-ins/stand-ins.ts';
 

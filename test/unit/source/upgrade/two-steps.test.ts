@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { changedFiles, noticedWithinMs } from '../../../../src/run/fault/rollout/changed-files.ts';
 import { partLabel } from '../../../../src/source/parts/part.ts';
-import { changedFiles, noticedWithinMs } from '../../../../src/source/upgrade/changed-files.ts';
 import { firstStepOf, nameOf, rolloutBetween } from '../../../../src/source/upgrade/rollout.ts';
 
 const secret = (password: string, annotations = {}) => ({

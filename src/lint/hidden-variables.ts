@@ -1,14 +1,14 @@
 /** The variables that a server's start uses, and whose values the model does not have. */
 
-import { objectName } from '../../kube/manifest-source.ts';
-import type { Container } from '../../kube/resolved/pod.ts';
-import type { Part } from '../../kube/resolved/value.ts';
-import { valueNamed } from '../../kube/resolved/variables.ts';
-import { plainWord } from '../../model/text/shell-word.ts';
-import { namesPassword, passwordVariables } from '../stand-ins/secret-uses.ts';
-import type { Server } from './server.ts';
-import { takesExtraFlags } from './settings.ts';
-import { commandOf } from './texts.ts';
+import { objectName } from '../kube/manifest-source.ts';
+import type { Container } from '../kube/resolved/pod.ts';
+import type { Part } from '../kube/resolved/value.ts';
+import { valueNamed } from '../kube/resolved/variables.ts';
+import { plainWord } from '../model/text/shell-word.ts';
+import type { Server } from '../source/server/server.ts';
+import { takesExtraFlags } from '../source/server/settings.ts';
+import { commandOf } from '../source/server/texts.ts';
+import { namesPassword, passwordVariables } from '../source/stand-ins/secret-uses.ts';
 
 /** The variables with which the images' entry points take settings. */
 const imageVariables = [

@@ -1,17 +1,17 @@
 /** What the stand-ins keep an upgrade from showing. The lines name objects and never values. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { declarationsFor, originOf } from '../../kube/resolved/declared-secrets.ts';
-import { textsByKey } from '../../kube/resolved/objects.ts';
-import { containersOf } from '../../kube/resolved/pod.ts';
-import { counterpart } from '../../kube/specs.ts';
-import type { HiddenChanges } from '../../model/event/fault.ts';
-import { asMap } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import type { Plan } from '../../model/plan.ts';
-import { nameOf } from '../upgrade/rollout.ts';
-import { secretUses } from './secret-uses.ts';
-import { type Completed, standInFields } from './stand-ins.ts';
+import { declarationsFor, originOf } from '../../../kube/resolved/declared-secrets.ts';
+import { textsByKey } from '../../../kube/resolved/objects.ts';
+import { containersOf } from '../../../kube/resolved/pod.ts';
+import { counterpart } from '../../../kube/specs.ts';
+import type { HiddenChanges } from '../../../model/event/fault.ts';
+import { asMap } from '../../../model/json-value.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import type { Plan } from '../../../model/plan.ts';
+import { secretUses } from '../../../source/stand-ins/secret-uses.ts';
+import { type Completed, standInFields } from '../../../source/stand-ins/stand-ins.ts';
+import { nameOf } from '../../../source/upgrade/rollout.ts';
 
 export function hiddenChanges(plan: Plan, first: Completed, next: Completed): HiddenChanges {
   const readers = next.objects.flatMap((reader) => {

@@ -7,20 +7,20 @@ import { isHeadless } from '../../../kube/service-ports.ts';
 import { compareNames, type KubeObject } from '../../../model/kube/kube-object.ts';
 import { serviceLabels } from '../../../model/kube/label-selector.ts';
 import { replicasOf } from '../../../model/kube/workload.ts';
-import { podTexts } from '../../select/pod-texts.ts';
-import { serversOf, settingValue } from '../../server/server.ts';
-import { declaredPorts, redisPort } from '../../server/signs.ts';
-import { dataPort, maySelect, redisService, type ServicePort } from '../redis-service.ts';
-import { type ClientSource, serviceClients } from './service-clients.ts';
-
-export interface ChosenService extends ServicePort {
-  /** Follows "because". */
-  readonly reason: string;
-  /** The other Services of the data port; left out where the choice was not among those. */
-  readonly others?: readonly string[];
-  /** Set for a proxy that the run chose by itself over the Sentinels. */
-  readonly overSentinels?: true;
-}
+import {
+  dataPort,
+  maySelect,
+  redisService,
+  type ServicePort,
+} from '../../../source/parts/redis-service.ts';
+import {
+  type ClientSource,
+  serviceClients,
+} from '../../../source/parts/services/service-clients.ts';
+import { podTexts } from '../../../source/select/pod-texts.ts';
+import { serversOf, settingValue } from '../../../source/server/server.ts';
+import { declaredPorts, redisPort } from '../../../source/server/signs.ts';
+import type { ChosenService } from '../../../source/setup.ts';
 
 /** Where a Service leads, the best first. `first-pod` is the master only until something fails over. */
 const reaches = ['master', 'first-pod', 'all', 'none'] as const;

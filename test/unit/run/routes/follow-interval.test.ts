@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
-import { followIntervalMs } from '../../../../src/source/routes/follow-interval.ts';
+import { followIntervalMs } from '../../../../src/run/routes/follow-interval.ts';
 import { routingAround } from '../../../../src/source/routes/routing.ts';
 
 const object = (apiVersion, kind, name, rest) => ({

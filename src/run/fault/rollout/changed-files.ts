@@ -1,11 +1,11 @@
-import { graceMs } from '../../expectations/liveness.ts';
-import { containersIn, keepsRunning } from '../../kube/resolved/containers.ts';
-import { filesFrom } from '../../kube/resolved/files.ts';
-import { mountsOf } from '../../kube/resolved/mounts.ts';
-import { indexOf } from '../../kube/resolved/objects.ts';
-import { volumeReferences } from '../../kube/resolved/references.ts';
-import { asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { graceMs } from '../../../expectations/liveness.ts';
+import { containersIn, keepsRunning } from '../../../kube/resolved/containers.ts';
+import { filesFrom } from '../../../kube/resolved/files.ts';
+import { mountsOf } from '../../../kube/resolved/mounts.ts';
+import { indexOf } from '../../../kube/resolved/objects.ts';
+import { volumeReferences } from '../../../kube/resolved/references.ts';
+import { asMap, type JsonMap, valueAt } from '../../../model/json-value.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
 
 /** A file that the kubelet updates in a running container. */
 export interface ChangedFile {

@@ -1,10 +1,10 @@
 /** Which objects of an upgrade wait for Argo CD's earlier sync waves. */
-import { hookEvents } from '../../kube/helm/chart-hooks.ts';
-import { podTemplatePath } from '../../kube/pod-template.ts';
-import { phasesOf, runsAtSync, waveOf } from '../../kube/sync-annotations.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { workloadsOf } from '../parts/wanted-pods.ts';
-import { isServerWorkload } from './rollout.ts';
+import { hookEvents } from '../../../kube/helm/chart-hooks.ts';
+import { podTemplatePath } from '../../../kube/pod-template.ts';
+import { phasesOf, runsAtSync, waveOf } from '../../../kube/sync-annotations.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
+import { isServerWorkload } from '../../../source/upgrade/rollout.ts';
 
 export function firstServerWave(objects: readonly KubeObject[]): number {
   const waves = workloadsOf({ objects, selector: 'named' }).map(waveOf);

@@ -9,9 +9,14 @@ import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { resolvePod } from '../../kube/resolved/pod.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { commandOf, namedFiles, withoutComments, withVariables } from '../server/texts.ts';
-import { durationMsOf, sectionsOf } from './proxy-config.ts';
-import type { Address } from './route.ts';
+import { durationMsOf, sectionsOf } from '../../source/routes/proxy-config.ts';
+import type { Address } from '../../source/routes/route.ts';
+import {
+  commandOf,
+  namedFiles,
+  withoutComments,
+  withVariables,
+} from '../../source/server/texts.ts';
 
 /** A program whose interval the manifests do not show gets as long as an operator. */
 const unknownMs = operatorCycleMs;

@@ -1,21 +1,26 @@
 /** What an upgrade applies where an operator creates the servers. Only a run shows what then rolls. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { chartFiles, filesDigest, releaseParts } from '../../kube/helm/chart-files.ts';
-import { isRecreatable, runsAtSync } from '../../kube/sync-annotations.ts';
-import { UsageError } from '../../model/errors.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import type { Plan } from '../../model/plan.ts';
-import { operatorsIn } from '../parts/operators.ts';
-import { serverWorkloads } from '../parts/workloads.ts';
-import { isRedisResource } from '../select/select-redis.ts';
-import { hiddenChanges } from '../stand-ins/hidden-changes.ts';
-import { secretUses } from '../stand-ins/secret-uses.ts';
-import type { PreparedSteps } from '../stand-ins/steps.ts';
-import type { OperatorChange, PreparedStep, StepChange, StepChart } from '../step.ts';
-import { hiddenImages } from './image-changes.ts';
-import { isOfArgoCd } from './render-upgrade.ts';
-import { type DescribedRollout, firstStepOf, nameOf, rolloutBetween } from './rollout.ts';
+import { chartFiles, filesDigest, releaseParts } from '../../../kube/helm/chart-files.ts';
+import { isRecreatable, runsAtSync } from '../../../kube/sync-annotations.ts';
+import { UsageError } from '../../../model/errors.ts';
+import type { KubeObject } from '../../../model/kube/kube-object.ts';
+import type { Plan } from '../../../model/plan.ts';
+import { operatorsIn } from '../../../source/parts/operators.ts';
+import { serverWorkloads } from '../../../source/parts/workloads.ts';
+import { isRedisResource } from '../../../source/select/select-redis.ts';
+import { secretUses } from '../../../source/stand-ins/secret-uses.ts';
+import type { PreparedSteps } from '../../../source/stand-ins/steps.ts';
+import type { OperatorChange, PreparedStep, StepChange, StepChart } from '../../../source/step.ts';
+import { hiddenImages } from '../../../source/upgrade/image-changes.ts';
+import { isOfArgoCd } from '../../../source/upgrade/render-upgrade.ts';
+import {
+  type DescribedRollout,
+  firstStepOf,
+  nameOf,
+  rolloutBetween,
+} from '../../../source/upgrade/rollout.ts';
+import { hiddenChanges } from './hidden-changes.ts';
 
 /** @throws UsageError for a change that the run could not follow */
 export async function operatorChange(

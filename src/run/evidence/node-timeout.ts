@@ -1,10 +1,10 @@
 import { asMap } from '../../model/json-value.ts';
-import { flagNumbers, numbersIn, unanimousNumber } from '../server/likely.ts';
-import { isNamed, settingValue } from '../server/server.ts';
-import { isScript } from '../server/texts.ts';
-import type { Setup } from '../setup.ts';
-import { dataServerOf } from './declared-servers.ts';
-import { workloadsOf } from './wanted-pods.ts';
+import { dataServerOf } from '../../source/parts/declared-servers.ts';
+import { workloadsOf } from '../../source/parts/wanted-pods.ts';
+import { flagNumbers, numbersIn, unanimousNumber } from '../../source/server/likely.ts';
+import { isNamed, settingValue } from '../../source/server/server.ts';
+import { isScript } from '../../source/server/texts.ts';
+import type { Setup } from '../../source/setup.ts';
 
 const name = 'cluster-node-timeout';
 

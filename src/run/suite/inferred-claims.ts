@@ -2,10 +2,10 @@ import { mountAt } from '../../kube/resolved/mounts.ts';
 import type { FaultClass } from '../../model/fault.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
-import { persistenceOf } from '../server/persistence.ts';
-import { dataFolderOf, type Server } from '../server/server.ts';
-import { dataServerOf } from './declared-servers.ts';
-import { serverWorkloads } from './workloads.ts';
+import { dataServerOf } from '../../source/parts/declared-servers.ts';
+import { serverWorkloads } from '../../source/parts/workloads.ts';
+import { persistenceOf } from '../../source/server/persistence.ts';
+import { dataFolderOf, type Server } from '../../source/server/server.ts';
 
 /** What a suite adds to the default claims: servers that persist must survive a full restart. */
 export function inferredClaims(plan: Plan, objects: readonly KubeObject[]): readonly FaultClass[] {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { shippedManifests } from '../../../../src/kube/shipped.ts';
-import { failoverHooks, preStopHooks } from '../../../../src/source/parts/pre-stop-hooks.ts';
+import { failoverHooks, preStopHooks } from '../../../../src/run/setup/pre-stop-hooks.ts';
 
 test('containers with a preStop hook, by name', async () => {
   const objects = await shippedManifests('cluster', { nodeTimeoutMs: 2000 });

@@ -2,7 +2,7 @@ import { containersIn, keepsRunning } from '../../kube/resolved/containers.ts';
 import { containersOf } from '../../kube/resolved/pod.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { type Step, traceHandler } from '../server/trace.ts';
+import { type Step, traceHandler } from '../../source/server/trace.ts';
 
 /** The names of containers in these workloads that have a preStop hook. Pure. */
 export function preStopHooks(workloads: readonly KubeObject[]): readonly string[] {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
-import { nodeTimeoutElsewhere } from '../../../../src/source/parts/node-timeout.ts';
+import { nodeTimeoutElsewhere } from '../../../../src/run/evidence/node-timeout.ts';
 
 /** The node timeout of a server whose CONFIG is renamed is read elsewhere, or is not known. */
 const server = (
