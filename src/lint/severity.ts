@@ -2,8 +2,8 @@
 
 import { graceSecondsOf } from '../model/kube/workload.ts';
 import { expectsElection } from '../model/redundancy.ts';
-import { crlfFiles } from '../source/render/crlf-scripts.ts';
 import {
+  crlfFiles,
   ephemeralFolder,
   rulesThatWrite,
   unexpandedDirectives,

@@ -5,8 +5,7 @@ import { replicasOf } from '../model/kube/workload.ts';
 import { type Redundancy, redundancyBy } from '../model/redundancy.ts';
 import { singleServer } from '../source/parts/data-loss.ts';
 import { reachedBy } from '../source/parts/redis-service.ts';
-import { electorByMode } from '../source/parts/redundancy.ts';
-import { monitoredHosts, serviceHosts } from '../source/server/monitored-services.ts';
+import { monitoredHosts, serviceHosts } from '../source/routes/peer-names.ts';
 import {
   namesMaster,
   namespacesIn,
@@ -15,6 +14,7 @@ import {
   settingValue,
 } from '../source/server/server.ts';
 import { changedAtRunTime, plainValues, searchableText } from '../source/server/texts.ts';
+import { electorByMode } from '../source/server-facts.ts';
 
 /** A server with its relations to the other objects, which rules look up in constant time. */
 export interface Subject extends Server {

@@ -7,7 +7,7 @@ import { asList, asMap, changeAt } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { TlsIdentity } from '../redis/tls.ts';
 import { aclUsers, candidatesOf } from '../source/login/candidates.ts';
-import type { Passwords } from '../source/login/password.ts';
+import type { Passwords } from '../source/login/credentials.ts';
 import { likelyNumber } from '../source/server/likely.ts';
 import { type Server, serverIn } from '../source/server/server.ts';
 

@@ -13,7 +13,7 @@ import {
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { serviceLabels, serviceSelects } from '../model/kube/label-selector.ts';
 import { maySelect, selects } from '../source/parts/redis-service.ts';
-import { servicesOfClients } from '../source/parts/services/service-clients.ts';
+import { servicesOfClients } from '../source/routes/routing.ts';
 import type { BrokenService, LiveServer } from './reading.ts';
 
 /** The port at which the server was asked, and those that its INFO names. */

@@ -1,7 +1,7 @@
 import { asList, asMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import { valuesByPattern } from '../model/text/secret-patterns.ts';
-import { spelledPasswords } from '../source/server/passwords.ts';
+import { spelledPasswords } from '../source/login/candidates.ts';
 import { withoutComments } from '../source/server/texts.ts';
 import { scriptSecrets, withSedBreaks } from './command-secrets.ts';
 import { judgeValues } from './hidden-places.ts';

@@ -14,19 +14,19 @@ import type { KubeObject } from '../model/kube/kube-object.ts';
 import { serviceSelects } from '../model/kube/label-selector.ts';
 import type { Place } from '../model/verdict/fix.ts';
 import { isDirective } from '../redis/directive-names.ts';
-import { exporterPorts } from './parts/exporters.ts';
 import { partLabel } from './parts/part.ts';
 import { roleServices } from './parts/services/role-services.ts';
 import { workloadsOf } from './parts/wanted-pods.ts';
-import { crlfFiles } from './render/crlf-scripts.ts';
 import { spelledOut } from './server/likely.ts';
 import {
   addressRewrites,
+  crlfFiles,
   ephemeralFolder,
   ephemeralNodesConf,
   lacksMasterauth,
 } from './server/mistakes.ts';
 import { type Server, serversOf, settingValue } from './server/server.ts';
+import { exporterPorts } from './server/signs.ts';
 import { isSentinelConfig } from './server/texts.ts';
 import type { Setup } from './setup.ts';
 

@@ -478,7 +478,6 @@ test('only logins, routes and the search for clients reveal a variable from a Se
     'source/login/candidates.ts',
     'source/routes/routing.ts',
     'source/routes/settings.ts',
-    'source/select/pod-texts.ts',
     'source/server/login.ts',
     'source/server/texts.ts',
   ]);

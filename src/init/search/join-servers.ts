@@ -1,8 +1,8 @@
 import { eachOnce } from '../../kube/manifest-text.ts';
 import { indexSource } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { podTexts } from '../../source/select/pod-texts.ts';
 import { serversOf } from '../../source/server/server.ts';
+import { podTexts } from '../../source/server/texts.ts';
 import { type FoundSetup, hasOnlySentinels, placeOf, withAdvice } from './found.ts';
 import { Nearest, type Place } from './nearest.ts';
 import { type Repository, unlessInvalid } from './repository.ts';

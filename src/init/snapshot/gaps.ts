@@ -9,7 +9,7 @@ import { redisPartsOf } from '../../redact/redis-parts.ts';
 import { separateSetups } from '../../source/parts/declared-setups.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import { apiCall } from '../../source/select/named-objects.ts';
-import { podTexts } from '../../source/select/pod-texts.ts';
+import { podTexts } from '../../source/server/texts.ts';
 import { ownersOf } from './declared-objects.ts';
 import { exportersIn } from './runnable.ts';
 

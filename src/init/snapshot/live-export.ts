@@ -11,7 +11,7 @@ import { declaredIn, ObjectReader } from '../../live/read/read-objects.ts';
 import type { LiveRedis } from '../../live/reading.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { selectorAdvice } from '../../source/parts/setup-selector.ts';
+import { selectorAdvice } from '../../source/parts/server-groups.ts';
 import type { Route } from '../../source/routes/route.ts';
 import { isRedisResource } from '../../source/select/select-redis.ts';
 import { severalSetups } from './choose-setup.ts';

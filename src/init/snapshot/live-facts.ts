@@ -8,7 +8,7 @@ import { sum } from '../../model/collections.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { maxZones } from '../../model/kube/placement.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
-import { operatorsIn } from '../../source/parts/operators.ts';
+import { operatorsIn } from '../../source/parts/workloads.ts';
 import { serverIn } from '../../source/server/server.ts';
 import type { Comments } from '../plan/plan-file.ts';
 import type { LiveExport } from './live-export.ts';

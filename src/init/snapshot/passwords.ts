@@ -15,7 +15,7 @@ import { between, matcher, replaceSpans } from '../../redact/matcher.ts';
 import { secretsOf } from '../../redact/secrets.ts';
 import { redactWeak } from '../../redact/weak-passwords.ts';
 import { vocabularyOf } from '../../redact/words.ts';
-import { spelledPasswords } from '../../source/server/passwords.ts';
+import { spelledPasswords } from '../../source/login/candidates.ts';
 import { withoutComments } from '../../source/server/texts.ts';
 import { namesPassword } from '../../source/stand-ins/secret-uses.ts';
 import { inPlaceOfHidden, mapTexts, type TextPlace, textsOf } from './texts.ts';

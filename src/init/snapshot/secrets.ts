@@ -10,8 +10,7 @@ import {
 import { indexOf, textsByKey } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { variableTest } from '../../source/render/unread-fields.ts';
-import type { Routing } from '../../source/routes/route.ts';
-import { placeholder } from '../../source/routes/settings.ts';
+import { placeholder, type Routing } from '../../source/routes/route.ts';
 import { makersOf } from '../../source/select/supporting-workloads.ts';
 import { namesPassword, type SecretUse, secretUses } from '../../source/stand-ins/secret-uses.ts';
 import { followedRoutes } from './clients.ts';

@@ -9,12 +9,11 @@ import {
 import { asMap, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
+import { spelledPasswords } from '../../source/login/candidates.ts';
 import { separateSetups } from '../../source/parts/declared-setups.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import type { Client, Routing } from '../../source/routes/route.ts';
-import { hasWord } from '../../source/select/pod-texts.ts';
-import { spelledPasswords } from '../../source/server/passwords.ts';
-import { withoutComments } from '../../source/server/texts.ts';
+import { hasWord, withoutComments } from '../../source/server/texts.ts';
 import { secretUses } from '../../source/stand-ins/secret-uses.ts';
 import { chooseSetup, selectSetup } from './choose-setup.ts';
 import { keepsRoutes, routeObjects, routesKey, routingBeside } from './clients.ts';

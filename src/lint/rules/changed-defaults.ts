@@ -6,8 +6,12 @@ import {
   effects,
   hasDefault,
 } from '../../redis/changed-defaults.ts';
-import { exposureTo } from '../../source/server/changed-defaults.ts';
-import { imageVersionOf, isUnknownRelease, newestVersionOf } from '../../source/server/version.ts';
+import {
+  exposureTo,
+  imageVersionOf,
+  isUnknownRelease,
+  newestVersionOf,
+} from '../../source/server/version.ts';
 import { type LintRule, originOf } from '../rule.ts';
 import type { Subject } from '../subject.ts';
 

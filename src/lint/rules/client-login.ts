@@ -7,15 +7,14 @@ import { isEncrypted } from '../../kube/resolved/objects.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { wholeReferences } from '../../kube/resolved/references.ts';
 import { asList, asMap, textsIn } from '../../model/json-value.ts';
-import { monitoredNames } from '../../source/routes/master-names.ts';
-import { mayOnlyWait, otherHeirs, type Setting } from '../../source/routes/route.ts';
-import { placeholder } from '../../source/routes/settings.ts';
+import { monitoredNames } from '../../source/routes/peer-names.ts';
+import { mayOnlyWait, otherHeirs, placeholder, type Setting } from '../../source/routes/route.ts';
 import { podReferences } from '../../source/select/named-objects.ts';
-import { podTexts } from '../../source/select/pod-texts.ts';
 import { isUnfilled } from '../../source/select/supporting-workloads.ts';
 import {
   commandOf,
   plainValueOf,
+  podTexts,
   revealedValueOf,
   revealedValues,
 } from '../../source/server/texts.ts';

@@ -1,7 +1,7 @@
 /** The connections that servers and Sentinels need between each other. */
 import { isCustomResource } from '../../kube/scope.ts';
 import { admitPeers } from '../../remedy/network.ts';
-import { blocksAmong } from '../../source/declared-facts.ts';
+import { blocksAmong } from '../../source/server-facts.ts';
 import type { LintRule } from '../rule.ts';
 
 export const peerAccessRule: LintRule = {

@@ -9,11 +9,11 @@ import { type LineGoal, refTo } from '../../remedy/goal.ts';
 import { oneServer } from '../../remedy/workload.ts';
 import {
   durationMsOf,
+  isProxyProgram,
   type ProxyLine,
   type Section,
   sectionsOf,
-} from '../../source/routes/proxy-config.ts';
-import { isProxyProgram } from '../../source/routes/proxy-program.ts';
+} from '../../source/routes/proxy-program.ts';
 import { likelyNumber } from '../../source/server/likely.ts';
 import { settingValue } from '../../source/server/server.ts';
 import { isDefault, type LintRule } from '../rule.ts';

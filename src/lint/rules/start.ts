@@ -14,8 +14,8 @@ import { settingGoal } from '../../remedy/directives.ts';
 import { variableMark } from '../../remedy/goal.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import type { Correction } from '../../remedy/remedy.ts';
-import { crlfFiles } from '../../source/render/crlf-scripts.ts';
 import {
+  crlfFiles,
   misspeltDirectives,
   unexecutableScripts,
   unexpandedDirectives,

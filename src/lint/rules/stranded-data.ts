@@ -7,9 +7,9 @@ import { below } from '../../kube/resolved/origin.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { allObjects, indexWhole } from '../../source/select/left-out.ts';
-import { podTexts } from '../../source/select/pod-texts.ts';
 import { hasDataVolume, persistenceOf } from '../../source/server/persistence.ts';
 import { dataFolderOf, settingValue } from '../../source/server/server.ts';
+import { podTexts } from '../../source/server/texts.ts';
 import {
   claimNamespaces,
   dataClaims,

@@ -9,7 +9,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupPlan } from '../../model/plan.ts';
 import { firstFew } from '../../model/text/quantity.ts';
 import { authorityOf } from '../../redis/address.ts';
-import { type Passwords, passwordOf } from '../../source/login/password.ts';
+import { type Passwords, passwordOf } from '../../source/login/credentials.ts';
 import { secretReferences } from '../../source/login/secret-references.ts';
 import { accessTo } from '../access.ts';
 import { secretNewerThanLogin, withoutUnsentCommands } from '../acl.ts';

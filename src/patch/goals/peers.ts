@@ -3,9 +3,9 @@ import { isWorkload } from '../../kube/resolved/objects.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
-import { blocksAmong } from '../../source/declared-facts.ts';
 import { likelyValue } from '../../source/server/likely.ts';
 import type { Server } from '../../source/server/server.ts';
+import { blocksAmong } from '../../source/server-facts.ts';
 import { type Reading, stateOf } from './reading.ts';
 
 const selectorOf = ({ spec }: KubeObject) => asMap(spec).selector;

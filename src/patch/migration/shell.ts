@@ -2,7 +2,7 @@
 
 import { shellWord } from '../../model/text/shell-word.ts';
 import { passwordInShell } from '../../remedy/forms.ts';
-import { type FileSetting, likelyFileName } from '../../source/server/data-at-start.ts';
+import { type FileSetting, likelyFileName } from '../../source/server/likely.ts';
 import type { ServerChange, Side } from './servers.ts';
 
 export const maxWaitSeconds = 600;

@@ -3,8 +3,8 @@ import { memoryLimitBytes } from '../../kube/validation/quantity.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import { parseInfo } from '../../redis/info.ts';
-import { redisContainer } from '../../source/parts/server-container.ts';
 import { workloadsOf } from '../../source/parts/wanted-pods.ts';
+import { redisContainer } from '../../source/server/signs.ts';
 import type { TopologyContext } from '../context.ts';
 import type { Server, ShardServers } from './servers.ts';
 

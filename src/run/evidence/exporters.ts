@@ -2,7 +2,7 @@ import type { MetricsEvent } from '../../model/event/fault.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
 import { noRedisUp } from '../../pod/observer/observer-protocol.ts';
 import { matchImage } from '../../provider/embedded/agent/image/image-match.ts';
-import { exporterPorts } from '../../source/parts/exporters.ts';
+import { exporterPorts } from '../../source/server/signs.ts';
 import { livePods } from '../../topology/state.ts';
 import type { TopologyContext } from '../context.ts';
 import { currentObjects } from '../fault/rollout/applied-upgrade.ts';

@@ -3,9 +3,9 @@ import { podSpecOf } from '../../kube/resolved/objects.ts';
 import { asMap } from '../../model/json-value.ts';
 import { type PodState, workloadOf } from '../../model/kube/pod.ts';
 import { graceSecondsOf } from '../../model/kube/workload.ts';
-import { exporterPorts } from '../../source/parts/exporters.ts';
 import { serversUnderTest } from '../../source/places.ts';
 import { mayRepair } from '../../source/server/repairs.ts';
+import { exporterPorts } from '../../source/server/signs.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { KubeEvent } from '../setup/start/kube-events.ts';
 

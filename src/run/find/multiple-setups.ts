@@ -1,8 +1,11 @@
 import { startAllowance } from '../../expectations/start-allowance.ts';
 import { DeadlineError, UsageError } from '../../model/errors.ts';
 import { quantity } from '../../model/text/quantity.ts';
-import { type ServerGroup, serverGroupsOf } from '../../source/parts/server-groups.ts';
-import { selectorText } from '../../source/parts/setup-selector.ts';
+import {
+  type ServerGroup,
+  selectorText,
+  serverGroupsOf,
+} from '../../source/parts/server-groups.ts';
 import { formsItself, workloadsOf } from '../../source/parts/wanted-pods.ts';
 import type { WorldState } from '../../topology/state.ts';
 import type { ObservedContext, RunContext } from '../context.ts';

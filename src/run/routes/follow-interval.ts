@@ -9,7 +9,7 @@ import type { SourceIndex } from '../../kube/resolved/objects.ts';
 import { resolvePod } from '../../kube/resolved/pod.ts';
 import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { durationMsOf, sectionsOf } from '../../source/routes/proxy-config.ts';
+import { durationMsOf, sectionsOf } from '../../source/routes/proxy-program.ts';
 import type { Address } from '../../source/routes/route.ts';
 import {
   commandOf,

@@ -17,15 +17,14 @@ import {
   type Credentials,
   credentialsOf,
   type OpenQuestions,
+  withMountedCa,
 } from '../../source/login/credentials.ts';
 import { requireReferences } from '../../source/login/secret-references.ts';
-import { addressedNamespace } from '../../source/parts/addressed-namespace.ts';
-import { withMountedCa } from '../../source/parts/mounted-tls.ts';
-import { operatorsIn } from '../../source/parts/operators.ts';
 import { withPartLabel } from '../../source/parts/part.ts';
 import { requireAccess } from '../../source/parts/server-access.ts';
-import { serverWorkloads } from '../../source/parts/workloads.ts';
+import { operatorsIn, serverWorkloads } from '../../source/parts/workloads.ts';
 import { checkProbes, refuseHiddenValues } from '../../source/probe-targets.ts';
+import { addressedNamespace } from '../../source/routes/peer-names.ts';
 import { bringsOperator } from '../../source/select/select-redis.ts';
 import { refuseUnsupported, unsupportedRemarks } from '../../source/server/unsupported.ts';
 import type { Setup } from '../../source/setup.ts';

@@ -13,7 +13,7 @@ import {
   selectedContainer,
   sentinelContainer,
   sentinelPort,
-} from './server-container.ts';
+} from '../server/signs.ts';
 
 /** A server as the manifests describe it: in which container it runs and on which port. */
 export interface DeclaredServer {

@@ -11,10 +11,9 @@ import { type Server, serversOf, settingValue } from '../server/server.ts';
 import { mountedFiles, withoutComments } from '../server/texts.ts';
 import type { Setup } from '../setup.ts';
 import { dataServerOf } from './declared-servers.ts';
-import { hostNamesOf } from './neighbours.ts';
 import { markedPart, maySelect, podOf, serversIn } from './redis-service.ts';
-import { selectorAdvice, selectorOf } from './setup-selector.ts';
-import { serverWorkloads } from './workloads.ts';
+import { selectorAdvice, selectorOf } from './server-groups.ts';
+import { hostNamesOf, serverWorkloads } from './workloads.ts';
 
 /** Servers that belong together according to the manifests. */
 export interface DeclaredSetup {

@@ -8,7 +8,7 @@ import { changeAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { hasLabels } from '../../model/kube/label-selector.ts';
 import { workloadOf } from '../../model/kube/pod.ts';
-import { redisContainer, runsServer, sentinelContainer } from './server-container.ts';
+import { redisContainer, runsServer, sentinelContainer } from '../server/signs.ts';
 
 /**
  * The label for pods' parts: `app` and `observer` for those that we add, `redis` and `sentinel` for

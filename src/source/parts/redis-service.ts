@@ -10,15 +10,14 @@ import { compareNames, type KubeObject, sortedByName } from '../../model/kube/ku
 import { matchesSelector, serviceSelects } from '../../model/kube/label-selector.ts';
 import { isProxyProgram } from '../routes/proxy-program.ts';
 import { selectorOf } from '../select/attached-objects.ts';
+import { busOffset, exporterPorts, redisPort, sentinelPort } from '../server/signs.ts';
 import {
   type DeclaredServer,
   declaredSentinel,
   declaredServer,
   serverContainers,
 } from './declared-servers.ts';
-import { exporterPorts } from './exporters.ts';
 import { partLabel } from './part.ts';
-import { busOffset, redisPort, sentinelPort } from './server-container.ts';
 
 /**
  * A Service that leads to any server's data port: first one that is named after the master,

@@ -12,14 +12,13 @@ import {
   filledPasswordKey,
   withBlank,
 } from '../login/blank-keys.ts';
-import type { OpenQuestions } from '../login/credentials.ts';
+import { mountedCa, type OpenQuestions } from '../login/credentials.ts';
 import { secretReferences } from '../login/secret-references.ts';
 import { type Line, likelyLines, linesIn, spelledOut } from '../server/likely.ts';
 import { type Server, serverIn } from '../server/server.ts';
 import { commandOf } from '../server/texts.ts';
 import { fileAt } from '../server/trace.ts';
 import { dataServerOf } from './declared-servers.ts';
-import { mountedCa } from './mounted-tls.ts';
 
 /**
  * Refuses servers that we could not talk to without a flag that is missing, where the manifests

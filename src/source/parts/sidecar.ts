@@ -1,7 +1,7 @@
 import { containersIn } from '../../kube/resolved/containers.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { exporterPorts } from '../server/signs.ts';
 import { declaredServer, serverContainers, servicePortsOf } from './declared-servers.ts';
-import { exporterPorts } from './exporters.ts';
 
 /**
  * The names of the containers whose sidecar a workload's server is. They have another image, and

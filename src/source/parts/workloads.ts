@@ -1,11 +1,18 @@
+/** Tells the workloads apart: the servers under test, those of another set-up, and operators. */
+
 import { declaredPodCount } from '../../kube/declared-pods.ts';
 import { objectName, positionOf } from '../../kube/manifest-source.ts';
+import { podTemplatePath } from '../../kube/pod-template.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { PodEvent } from '../../model/event/kube.ts';
+import { asList, asMap } from '../../model/json-value.ts';
 import { type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
 import { hasLabels } from '../../model/kube/label-selector.ts';
+import { isOperatorOwned, type PodState, workloadOf } from '../../model/kube/pod.ts';
 import type { Plan } from '../../model/plan.ts';
+import { isConfiguredWith } from '../routes/hosts.ts';
+import { runsServer } from '../server/signs.ts';
 import {
   type DeclaredServer,
   declaredSentinel,
@@ -16,8 +23,8 @@ import {
   serverContainers,
   servicePortsOf,
 } from './declared-servers.ts';
-import { servesNeighbours } from './neighbours.ts';
 import { parseSelector, partOf, type ServerChoice } from './part.ts';
+import { markedPart, maySelect } from './redis-service.ts';
 
 /** The workloads under test, from the manifests. */
 export interface ServerWorkloads {
@@ -193,4 +200,113 @@ export function requireServerPods(
     `there is no Redis pod: ${objectName(first)} asks for none (replicas: 0); set replicas to the number to test`,
     { kind: 'no-server-pods', ...(position && { position }) },
   );
+}
+
+/** The right to create these resources is the right to create Redis pods. */
+const podResources: ReadonlySet<string> = new Set(['pods', 'statefulsets', 'deployments', '*']);
+
+/**
+ * The Deployments that may be operators: the user's own, next to the servers, with an account that
+ * may create pods or workloads. Nothing else in a set-up needs that right. With `named`, the
+ * Deployment of that name.
+ */
+export function operatorsIn(
+  objects: readonly KubeObject[],
+  named: string | null = null,
+): readonly KubeObject[] {
+  return objects.filter((object) => {
+    if (object.kind !== 'Deployment' || markedPart(object) !== null) return false;
+    if (named !== null) return object.metadata.name === named;
+    const template = asMap(asMap(object.spec).template);
+    if (runsServer(template as unknown as KubeObject)) return false;
+    const pod = asMap(template.spec);
+    const account = pod.serviceAccountName ?? pod.serviceAccount ?? 'default';
+    return rolesOf(objects, String(account)).some(mayCreatePods);
+  });
+}
+
+/**
+ * The custom resource that controls a pod, directly or through its workload, as `KIND/NAME`; null
+ * when no operator owns the pod.
+ */
+export function owningResource(objects: readonly KubeObject[], pod: PodState): string | null {
+  const kind = pod.owner?.kind;
+  const workload = objects.find(
+    (object) =>
+      object.metadata.name === workloadOf(pod) &&
+      (object.kind === kind || (object.kind === 'Deployment' && kind === 'ReplicaSet')),
+  );
+  const above = workload?.metadata.ownerReferences?.find(({ controller }) => controller);
+  const owner = [pod.owner, above].find(isOperatorOwned);
+  return owner ? `${owner.kind}/${owner.name}` : null;
+}
+
+function rolesOf(objects: readonly KubeObject[], account: string): readonly KubeObject[] {
+  return objects
+    .filter(({ kind }) => kind === 'RoleBinding' || kind === 'ClusterRoleBinding')
+    .filter(({ subjects }) =>
+      asList(subjects)
+        .map(asMap)
+        .some(({ kind, name }) => kind === 'ServiceAccount' && name === account),
+    )
+    .flatMap(({ roleRef }) => {
+      const { kind, name } = asMap(roleRef);
+      return objects.filter((object) => object.kind === kind && object.metadata.name === name);
+    });
+}
+
+function mayCreatePods({ rules }: KubeObject): boolean {
+  return asList(rules)
+    .map(asMap)
+    .some(
+      ({ verbs, resources }) =>
+        asList(verbs).some((verb) => verb === 'create' || verb === '*') &&
+        asList(resources).some((resource) => podResources.has(String(resource))),
+    );
+}
+
+/** The workloads with a data server that are not among `servers`. */
+export function neighboursOf(
+  objects: readonly KubeObject[],
+  servers: readonly KubeObject[],
+): KubeObject[] {
+  return objects.filter(
+    (object) =>
+      podTemplatePath(object) !== null &&
+      !servers.includes(object) &&
+      serverContainers(objects, object, 'data').size > 0,
+  );
+}
+
+/**
+ * Whether a proxy or a Sentinel belongs to another set-up: it is configured with the host name of
+ * other data servers, and with none of `servers`.
+ */
+export function servesNeighbours(
+  objects: readonly KubeObject[],
+  workload: KubeObject,
+  servers: readonly KubeObject[],
+): boolean {
+  return (
+    namesServers(objects, workload, neighboursOf(objects, [...servers, workload])) &&
+    !namesServers(objects, workload, servers)
+  );
+}
+
+/** Whether a workload is configured with a host name of one of these servers. */
+export function namesServers(
+  objects: readonly KubeObject[],
+  workload: KubeObject,
+  servers: readonly KubeObject[],
+): boolean {
+  return isConfiguredWith(
+    objects,
+    workload,
+    servers.flatMap((server) => hostNamesOf(objects, server)),
+  );
+}
+
+export function hostNamesOf(objects: readonly KubeObject[], server: KubeObject): readonly string[] {
+  const services = objects.filter((service) => maySelect(objects, service, server));
+  return [server, ...services].map(({ metadata }) => metadata.name);
 }

@@ -2,8 +2,7 @@
 import { unescape as percentDecoded } from 'node:querystring';
 import { cachedByText } from '../../model/text/text-cache.ts';
 import { redisWord } from '../server/signs.ts';
-import type { Login, Route, Setting } from './route.ts';
-import { placeholder } from './settings.ts';
+import { type Login, placeholder, type Route, type Setting } from './route.ts';
 
 /** The end of a name says which part of a connection a setting holds. */
 const endings = {

@@ -1,7 +1,6 @@
 /** A container's variables, flags and mounted files, as one list of settings. */
 
-import type { SourceIndex } from '../../kube/resolved/objects.ts';
-import { isEncrypted } from '../../kube/resolved/objects.ts';
+import { isEncrypted, type SourceIndex } from '../../kube/resolved/objects.ts';
 import { linesBelow } from '../../kube/resolved/origin.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import type { Part } from '../../kube/resolved/value.ts';
@@ -11,10 +10,6 @@ import { redisWord } from '../server/signs.ts';
 import { commandOf, fillVariables, handlerTexts, revealedValueOf } from '../server/texts.ts';
 import type { Setting } from './route.ts';
 import { keysIn } from './text-keys.ts';
-
-/** Something replaces such a value on its way to the pod, or in the app. */
-export const placeholder =
-  /\$\{.+\}|\{\{.+\}\}|<path:.+>|^(<.+>|\$\w+|\$\(.+\)|#\{.+\}#?|__\w+__|%s|[$\w]*\{.*\}|[A-Z]+\(.+\))$|^(vault:|[\w+]+:\/\/[^@]+$)/;
 
 const redisFile = /^file (redis|valkey)\.(ya?ml|json|toml|properties)$/;
 const programFile = /\.(py|[cm]?[jt]s|rb|php|lua|exs?|go|java)$/;

@@ -1,6 +1,5 @@
 import { hookEvents } from '../../kube/helm/chart-hooks.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
-import { indexOf } from '../../kube/resolved/objects.ts';
 import { phasesOf } from '../../kube/sync-annotations.ts';
 import { asList, asMap, type JsonMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
@@ -13,8 +12,7 @@ import {
   type SchedulablePod,
   selects,
 } from '../../provider/embedded/agent/controllers/scheduling-rules.ts';
-import { supportingWorkloads } from '../select/supporting-workloads.ts';
-import { serversOf } from '../server/server.ts';
+import { supportersIn } from '../select/select-redis.ts';
 
 /** A pod that a workload would create. */
 export interface PlannedPod extends SchedulablePod {
@@ -41,12 +39,6 @@ export function plannedPods(objects: readonly KubeObject[]): PlannedPod[] {
     first ? termsOf(first) : [],
   );
   return all.filter((pod) => hasRule(pod) || terms.some((term) => selects(term, pod)));
-}
-
-/** The workloads that the servers may need in order to form, such as a Job or an operator. */
-export function supportersIn(objects: readonly KubeObject[]): readonly KubeObject[] {
-  const servers = serversOf(objects).map(({ workload }) => workload);
-  return supportingWorkloads(indexOf(objects), { servers, neighbours: [], ports: [] });
 }
 
 /** Whether an install runs this Job while the servers have their nodes. */

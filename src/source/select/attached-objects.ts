@@ -17,7 +17,7 @@ import { asList, asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { namesHost, scriptNamesHost } from '../routes/hosts.ts';
 import { ownNameOf, redisWord } from '../server/signs.ts';
-import { podTexts } from './pod-texts.ts';
+import { podTexts } from '../server/texts.ts';
 
 /** The standard policy, and those of Cilium, Calico, Antrea, Istio and Linkerd. */
 export const policyKind = /(Network|Authorization)Policy$|^PeerAuthentication$/;

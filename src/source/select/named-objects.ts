@@ -9,7 +9,7 @@ import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, isMap, type JsonMap, textsIn, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { matchesSelector } from '../../model/kube/label-selector.ts';
-import { hasWord, podTexts } from './pod-texts.ts';
+import { hasWord, podTexts } from '../server/texts.ts';
 
 export interface Reference {
   readonly kind: string;

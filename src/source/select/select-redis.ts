@@ -1,17 +1,20 @@
 import { mayWrite } from '../../kube/accounts.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { groupOf } from '../../kube/object-facts.ts';
-import type { SourceIndex } from '../../kube/resolved/objects.ts';
-import { indexSource, isEncrypted } from '../../kube/resolved/objects.ts';
+import {
+  indexOf,
+  indexSource,
+  isEncrypted,
+  type SourceIndex,
+} from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { operatorsIn } from '../parts/operators.ts';
-import { redisPort, sentinelPort } from '../parts/server-container.ts';
 import { roleServices } from '../parts/services/role-services.ts';
 import { sidecarOwners } from '../parts/sidecar.ts';
-import { serverWorkloads } from '../parts/workloads.ts';
-import { ownNameOf, redisWord } from '../server/signs.ts';
+import { operatorsIn, serverWorkloads } from '../parts/workloads.ts';
+import { serversOf } from '../server/server.ts';
+import { ownNameOf, redisPort, redisWord, sentinelPort } from '../server/signs.ts';
 import { type ClosureOptions, closureOf, isCalled } from './closure.ts';
 import {
   type Core,
@@ -169,4 +172,10 @@ function steeredServices(
     (one) =>
       one.kind === 'Service' && (byRole.has(one.metadata.name) || followsRole(index, one, core)),
   );
+}
+
+/** The workloads that the servers may need in order to form, such as a Job or an operator. */
+export function supportersIn(objects: readonly KubeObject[]): readonly KubeObject[] {
+  const servers = serversOf(objects).map(({ workload }) => workload);
+  return supportingWorkloads(indexOf(objects), { servers, neighbours: [], ports: [] });
 }

@@ -1,18 +1,12 @@
 /** What the commands before a server's start may do to its data files. */
+
 import { posix } from 'node:path';
 import { isPersistent, mountAt } from '../../kube/resolved/mounts.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
-import { defaultWord } from '../../model/directives.ts';
 import { mayRemove, pathsInPod } from '../parts/removed-files.ts';
-import { likelyValue } from './likely.ts';
+import { likelyFileName } from './likely.ts';
 import type { Server } from './server.ts';
 import { type Step, serverProgram, traceStart } from './trace.ts';
-
-export type FileSetting = 'dbfilename' | 'appendfilename' | 'appenddirname';
-
-export function likelyFileName(server: Server, setting: FileSetting): string {
-  return likelyValue(server, setting) ?? defaultWord(setting) ?? '';
-}
 
 export function mayClearData(server: Server, folder: string): boolean {
   const { beforeStart, containers, container } = server;

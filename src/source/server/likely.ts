@@ -4,12 +4,15 @@
  */
 
 import type { MountedFile } from '../../kube/resolved/files.ts';
-import type { Origin } from '../../kube/resolved/origin.ts';
-import { linesBelow } from '../../kube/resolved/origin.ts';
+import { linesBelow, type Origin } from '../../kube/resolved/origin.ts';
 import { textOf } from '../../kube/resolved/value.ts';
 import { writtenAt } from '../../kube/resolved/variables.ts';
-import type { DirectiveName, DirectiveValue } from '../../model/directives.ts';
-import { directiveValue } from '../../model/directives.ts';
+import {
+  type DirectiveName,
+  type DirectiveValue,
+  defaultWord,
+  directiveValue,
+} from '../../model/directives.ts';
 import { fieldAt } from '../../model/json-value.ts';
 import { dataFolderOf, type Server, settingValue } from './server.ts';
 import { canonical, type Directive, wordsOf } from './settings.ts';
@@ -157,4 +160,10 @@ export function unanimousNumber(numbers: readonly number[]): number | null {
 /** Matches up to a setting's value in a file, a command or a list of quoted arguments. */
 function before(name: string): string {
   return String.raw`(?:^|["'\s]|--)${name}(?:[ \t=]+|["'],[ \t]*)["']?`;
+}
+
+export type FileSetting = 'dbfilename' | 'appendfilename' | 'appenddirname';
+
+export function likelyFileName(server: Server, setting: FileSetting): string {
+  return likelyValue(server, setting) ?? defaultWord(setting) ?? '';
 }

@@ -2,8 +2,8 @@
 import { operatorOwner } from '../../kube/owned-workloads.ts';
 import { indexOf } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { hasWord, podTexts } from '../select/pod-texts.ts';
 import { administration, hostsOf, supportingWorkloads } from '../select/supporting-workloads.ts';
+import { hasWord, podTexts } from './texts.ts';
 
 export const repairCommands = {
   forget: /\bcluster\W+forget\b|\bdel-node\b/i,

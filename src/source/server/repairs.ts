@@ -2,9 +2,9 @@
 import { keepsRunning } from '../../kube/resolved/containers.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
 import { parseShell, type ShellCommand, substitutionsIn } from '../../model/text/shell.ts';
-import { exporterPorts } from '../parts/exporters.ts';
 import { launchesIn } from './recognise.ts';
 import type { Server } from './server.ts';
+import { exporterPorts } from './signs.ts';
 import { commandOf } from './texts.ts';
 import { baseName, fileAt, type Step, shells, type Trace, traceHandler } from './trace.ts';
 

@@ -4,7 +4,7 @@ import { containersOf } from '../../kube/resolved/pod.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupPlan } from '../../model/plan.ts';
-import { passwordOf } from '../login/password.ts';
+import { passwordOf } from '../login/credentials.ts';
 import { commandOf, plainValueOf, withoutComments, withVariables } from '../server/texts.ts';
 import { secretUses } from './secret-uses.ts';
 

@@ -11,8 +11,8 @@ import type { SetupPlan } from '../../model/plan.ts';
 import { whyNoStandIn } from '../../provider/embedded/image-scripts.ts';
 import { secretReferences } from '../login/secret-references.ts';
 import { podReferences } from '../select/named-objects.ts';
-import { hasWord, podTexts } from '../select/pod-texts.ts';
 import { isUnfilled, makersOf, supportingWorkloads } from '../select/supporting-workloads.ts';
+import { hasWord, podTexts } from '../server/texts.ts';
 
 /** The deployed workloads that create the Secret. */
 export function secretMakers(

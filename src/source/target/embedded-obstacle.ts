@@ -33,13 +33,13 @@ import {
   writableFolder,
 } from '../../redis/changed-defaults.ts';
 import { knownUpTo, knows, optionTooNew } from '../../redis/versions.ts';
-import { operatorsIn } from '../parts/operators.ts';
 import { markedPart } from '../parts/redis-service.ts';
+import { operatorsIn } from '../parts/workloads.ts';
 import { awaitedKinds } from '../scheduling/planned-pods.ts';
 import { excludeHint, wouldLeaveOut } from '../select/plan-selection.ts';
-import { exposureTo } from '../server/changed-defaults.ts';
 import { type Server, serversOf } from '../server/server.ts';
 import type { Directive } from '../server/settings.ts';
+import { exposureTo } from '../server/version.ts';
 
 /**
  * What would end a run on the embedded provider, by that provider's own checks, with the way out.

@@ -5,7 +5,7 @@ import { snapshotOf } from '../../../src/init/snapshot/snapshot.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { snapshotRemarks, uncheckedChanges } from '../../../src/kube/snapshot-annotations.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
-import { spelledPasswords } from '../../../src/source/server/passwords.ts';
+import { spelledPasswords } from '../../../src/source/login/candidates.ts';
 import { unknownValues } from '../../support/unknown-values.ts';
 import { object, service, workload } from '../cli/searched-repository.ts';
 

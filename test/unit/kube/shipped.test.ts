@@ -15,7 +15,7 @@ import { projectFolder, readShipped } from '../../../src/kube/shipped-files.ts';
 import { asList, asMap, valueAt } from '../../../src/model/json-value.ts';
 import type { TopologyName } from '../../../src/model/plan.ts';
 import { ownAppObjects } from '../../../src/run/setup/harness/own-app.ts';
-import { tlsFilesOf } from '../../../src/source/login/tls-files.ts';
+import { tlsFilesOf } from '../../../src/source/login/credentials.ts';
 import { folderOf } from './manifest-files.ts';
 
 async function shippedObjects(name: string) {

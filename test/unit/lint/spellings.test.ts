@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { lintObjects } from '../../../src/lint/findings.ts';
-import { spelledPasswords } from '../../../src/source/server/passwords.ts';
+import { spelledPasswords } from '../../../src/source/login/candidates.ts';
 import { corrected, correctionFor } from '../../support/remedied.ts';
 import { mounts, objectsWith, type Parts } from './build.ts';
 

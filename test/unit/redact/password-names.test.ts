@@ -6,7 +6,7 @@ import { commandSecrets } from '../../../src/redact/command-secrets.ts';
 import { probeSecrets } from '../../../src/redact/probe-secrets.ts';
 import { secretsOf } from '../../../src/redact/secrets.ts';
 import { redactWeak } from '../../../src/redact/weak-passwords.ts';
-import { spelledPasswords } from '../../../src/source/server/passwords.ts';
+import { spelledPasswords } from '../../../src/source/login/candidates.ts';
 import { namesPassword } from '../../../src/source/stand-ins/secret-uses.ts';
 
 /** Goal: a change to the shared words reveals nothing. Each row has the least that a place hides. */

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { knownBadFolder } from '../../../scripts/known-bad/manifests.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { parseShell } from '../../../src/model/text/shell.ts';
-import { declaredFacts } from '../../../src/source/declared-facts.ts';
+import { declaredFacts } from '../../../src/source/server-facts.ts';
 
 /** Its pods have a Sentinel, a role labeller, an exporter and probes, none of which repairs anything. */
 const ghosts = readFileSync(join(knownBadFolder, 'sentinel-ghosts.yaml'), 'utf8');

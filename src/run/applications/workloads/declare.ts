@@ -7,14 +7,14 @@ import { isCustomResource } from '../../../kube/scope.ts';
 import type { DeclaredWorkload } from '../../../model/application/workload.ts';
 import { asList, asMap } from '../../../model/json-value.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import { neighboursOf } from '../../../source/parts/neighbours.ts';
 import { markedPart, selects } from '../../../source/parts/redis-service.ts';
-import { redisPort, sentinelPort } from '../../../source/parts/server-container.ts';
+import { neighboursOf } from '../../../source/parts/workloads.ts';
 import { routingAround } from '../../../source/routes/routing.ts';
 import {
   maySteerTraffic,
   supportingWorkloads,
 } from '../../../source/select/supporting-workloads.ts';
+import { redisPort, sentinelPort } from '../../../source/server/signs.ts';
 import type { Setup } from '../../../source/setup.ts';
 import { type DescribedRollout, nameOf, objectsAfter } from '../../../source/upgrade/rollout.ts';
 

@@ -2,9 +2,8 @@
 
 import type { UpgradeEvent } from '../../../model/event/fault.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
-import { operatorsIn } from '../../../source/parts/operators.ts';
 import { markedPart } from '../../../source/parts/redis-service.ts';
-import { serverWorkloads } from '../../../source/parts/workloads.ts';
+import { operatorsIn, serverWorkloads } from '../../../source/parts/workloads.ts';
 import type { ClientSource, PreparedUpgrade, Setup } from '../../../source/setup.ts';
 import { nameOf, objectsAfter } from '../../../source/upgrade/rollout.ts';
 import { resized } from '../../../topology/resize.ts';

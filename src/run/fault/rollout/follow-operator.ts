@@ -15,7 +15,7 @@ import { podState } from '../../../kube/pod-state.ts';
 import type { OperatorRollout, Resize } from '../../../model/event/fault.ts';
 import { replicasOf } from '../../../model/kube/workload.ts';
 import { partOfPod } from '../../../source/parts/part.ts';
-import { sentinelContainer } from '../../../source/parts/server-container.ts';
+import { sentinelContainer } from '../../../source/server/signs.ts';
 import type { Setup } from '../../../source/setup.ts';
 import { sumOfResizes } from '../../../source/upgrade/rollout.ts';
 import { resized } from '../../../topology/resize.ts';

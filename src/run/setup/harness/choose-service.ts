@@ -13,13 +13,10 @@ import {
   redisService,
   type ServicePort,
 } from '../../../source/parts/redis-service.ts';
-import {
-  type ClientSource,
-  serviceClients,
-} from '../../../source/parts/services/service-clients.ts';
-import { podTexts } from '../../../source/select/pod-texts.ts';
+import { type ClientSource, serviceClients } from '../../../source/routes/routing.ts';
 import { serversOf, settingValue } from '../../../source/server/server.ts';
 import { declaredPorts, redisPort } from '../../../source/server/signs.ts';
+import { podTexts } from '../../../source/server/texts.ts';
 import type { ChosenService } from '../../../source/setup.ts';
 
 /** Where a Service leads, the best first. `first-pod` is the master only until something fails over. */

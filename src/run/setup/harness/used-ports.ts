@@ -7,13 +7,13 @@ import { asList, asMap, type JsonMap, textsIn } from '../../../model/json-value.
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { defaultAppService, type Plan } from '../../../model/plan.ts';
 import { isUsersCluster } from '../../../model/provider-traits.ts';
-import { exporterPorts } from '../../../source/parts/exporters.ts';
 import { selects } from '../../../source/parts/redis-service.ts';
 import { proxyService } from '../../../source/parts/services/proxy.ts';
 import type { ServerWorkloads } from '../../../source/parts/workloads.ts';
 import { probedObjects } from '../../../source/probe-targets.ts';
 import { routingAround } from '../../../source/routes/routing.ts';
-import { hasWord } from '../../../source/select/pod-texts.ts';
+import { exporterPorts } from '../../../source/server/signs.ts';
+import { hasWord } from '../../../source/server/texts.ts';
 import { isExposed } from './exposure.ts';
 import type { Openings } from './network-policies.ts';
 import { podIdOf } from './probe-objects.ts';

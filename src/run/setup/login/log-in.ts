@@ -8,12 +8,14 @@ import type { Candidates } from '../../../source/login/candidates.ts';
 import {
   type Credentials,
   credentialsOf,
+  mountedCa,
+  nextLoginVariables,
   type OpenQuestions,
+  type Passwords,
+  tlsFilesOf,
+  withMountedCa,
 } from '../../../source/login/credentials.ts';
-import { nextLoginVariables, type Passwords } from '../../../source/login/password.ts';
 import { secretReferences } from '../../../source/login/secret-references.ts';
-import { tlsFilesOf } from '../../../source/login/tls-files.ts';
-import { mountedCa, withMountedCa } from '../../../source/parts/mounted-tls.ts';
 import { markedPart, serversIn } from '../../../source/parts/redis-service.ts';
 import { workloadsOf } from '../../../source/parts/wanted-pods.ts';
 import type { Setup } from '../../../source/setup.ts';

@@ -5,13 +5,17 @@ import {
   aclUsers,
   candidatesOf,
   type SecretText,
+  type SpelledPassword,
   secretTexts,
+  spelledPasswords,
 } from '../../../source/login/candidates.ts';
-import type { Credentials, OpenQuestions } from '../../../source/login/credentials.ts';
+import {
+  type Credentials,
+  mountedCa,
+  type OpenQuestions,
+} from '../../../source/login/credentials.ts';
 import { secretReferences } from '../../../source/login/secret-references.ts';
-import { mountedCa } from '../../../source/parts/mounted-tls.ts';
 import { markedPart } from '../../../source/parts/redis-service.ts';
-import { type SpelledPassword, spelledPasswords } from '../../../source/server/passwords.ts';
 
 /**
  * What to find out once the servers run; null when the credentials are final. Those of a chart

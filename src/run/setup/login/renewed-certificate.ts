@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import type { TlsFiles } from '../../../source/login/tls-files.ts';
+import type { TlsFiles } from '../../../source/login/credentials.ts';
 
 /**
  * Whether our pods can keep their certificates through an upgrade. Servers that accept a renewed

@@ -13,7 +13,7 @@ import { quantity } from '../../../model/text/quantity.ts';
 import type { PollResult } from '../../../platform/wait.ts';
 import { partOf } from '../../../source/parts/part.ts';
 import { wantedPods, workloadsOf } from '../../../source/parts/wanted-pods.ts';
-import { supportersIn } from '../../../source/scheduling/planned-pods.ts';
+import { supportersIn } from '../../../source/select/select-redis.ts';
 import { liveServerPods } from '../../../topology/state.ts';
 import { type RunContext, SetupBroken } from '../../context.ts';
 import { stallExtension, waitShown } from '../../watch/stall-aware-wait.ts';

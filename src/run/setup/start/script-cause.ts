@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { type PodState, workloadOf } from '../../../model/kube/pod.ts';
-import { crlfScripts } from '../../../source/render/crlf-scripts.ts';
+import { crlfScripts } from '../../../source/server/mistakes.ts';
 import { SetupBroken } from '../../context.ts';
 
 /**

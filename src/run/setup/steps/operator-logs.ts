@@ -2,7 +2,7 @@ import { podState } from '../../../kube/pod-state.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import { workloadOf } from '../../../model/kube/pod.ts';
 import { inNamespace } from '../../../provider/in-namespace.ts';
-import { operatorsIn } from '../../../source/parts/operators.ts';
+import { operatorsIn } from '../../../source/parts/workloads.ts';
 import { type PlacedPod, type RunContext, SetupBroken } from '../../context.ts';
 
 type Context = Pick<RunContext, 'provider' | 'plan' | 'setup' | 'signal'>;

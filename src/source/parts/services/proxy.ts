@@ -6,10 +6,9 @@ import { asList, asMap } from '../../../model/json-value.ts';
 import { type KubeObject, sortedByName } from '../../../model/kube/kube-object.ts';
 import { endsTls, isForWrites, isProxyProgram, listenerOf } from '../../routes/proxy-program.ts';
 import { asksSentinels } from '../../routes/route.ts';
-import { routingAround } from '../../routes/routing.ts';
-import { declaredPorts } from '../../server/signs.ts';
+import { type ClientSource, routingAround } from '../../routes/routing.ts';
+import { declaredPorts, redisPort } from '../../server/signs.ts';
 import type { Setup } from '../../setup.ts';
-import { namesServers, neighboursOf, servesNeighbours } from '../neighbours.ts';
 import { partOf } from '../part.ts';
 import {
   markedPart,
@@ -19,9 +18,8 @@ import {
   selects,
   serviceOf,
 } from '../redis-service.ts';
-import { redisPort } from '../server-container.ts';
 import { workloadsOf } from '../wanted-pods.ts';
-import type { ClientSource } from './service-clients.ts';
+import { namesServers, neighboursOf, servesNeighbours } from '../workloads.ts';
 
 /**
  * The Service of a proxy: the first on Redis's port that selects a workload without a server, or

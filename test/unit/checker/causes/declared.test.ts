@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../../../../src/model/verdict/finding.ts';
 import type { Violation } from '../../../../src/model/verdict/violation.ts';
-import { declaredFacts } from '../../../../src/source/declared-facts.ts';
-import { factsOfServers } from '../../../../src/source/server-facts.ts';
+import { declaredFacts, factsOfServers } from '../../../../src/source/server-facts.ts';
 import { store } from '../../source/select/objects.ts';
 import { worldOf } from '../../topology/replication-world.ts';
 import { explained, failed } from './build-context.ts';

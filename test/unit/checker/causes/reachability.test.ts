@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ContainerState } from '../../../../src/model/kube/pod.ts';
 import type { NodeView } from '../../../../src/model/view.ts';
-import { declaredFacts } from '../../../../src/source/declared-facts.ts';
+import { declaredFacts } from '../../../../src/source/server-facts.ts';
 import { object, script, store, workload } from '../../source/select/objects.ts';
 import {
   hostOf,

@@ -2,8 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { type PodState, workloadOf } from '../../../../src/model/kube/pod.ts';
 import { multipleSetupsText } from '../../../../src/run/find/multiple-setups.ts';
-import { serverGroupsOf } from '../../../../src/source/parts/server-groups.ts';
-import { selectorText } from '../../../../src/source/parts/setup-selector.ts';
+import { selectorText, serverGroupsOf } from '../../../../src/source/parts/server-groups.ts';
 import { emptyWorld, type WorldState } from '../../../../src/topology/state.ts';
 import { podState } from '../../checker/script-cluster.ts';
 

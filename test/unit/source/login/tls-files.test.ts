@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { certificateSource, keyPairSource } from '../../../../src/plan/codec/tls.ts';
 import { issueServingCertificate } from '../../../../src/platform/certificates.ts';
-import { tlsFilesOf, withTls } from '../../../../src/source/login/tls-files.ts';
+import { tlsFilesOf, withTls } from '../../../../src/source/login/credentials.ts';
 
 /** The TLS files are read or reported as missing, and reach our pods only through a Secret. */
 const { ca, certificate, key } = issueServingCertificate(['redis'], [], { authority: 'set-up' });

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { operatorAway } from '../../../../src/fault/pods/operator-away.ts';
 import { prepareSetup } from '../../../../src/run/setup/prepare.ts';
-import { operatorsIn } from '../../../../src/source/parts/operators.ts';
 import { serversIn } from '../../../../src/source/parts/redis-service.ts';
+import { operatorsIn } from '../../../../src/source/parts/workloads.ts';
 import { loadManifests } from '../../../../src/source/render/manifests.ts';
 import { plan } from '../../checker/script-plan.ts';
 

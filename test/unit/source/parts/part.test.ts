@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import { parseSelector, partOf } from '../../../../src/source/parts/part.ts';
-import { redisContainer, runsServer } from '../../../../src/source/parts/server-container.ts';
+import { redisContainer, runsServer } from '../../../../src/source/server/signs.ts';
 
 /** Servers are recognised, and clients that only use a server's image are not. */
 

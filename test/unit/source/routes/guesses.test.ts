@@ -2,8 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import { type DialContext, tryDial } from '../../../../src/run/routes/dial.ts';
 import { planTries } from '../../../../src/run/routes/plan-tries.ts';
-import { serviceClients } from '../../../../src/source/parts/services/service-clients.ts';
-import { routingOfSetup } from '../../../../src/source/routes/routing.ts';
+import { routingOfSetup, serviceClients } from '../../../../src/source/routes/routing.ts';
 import { podState } from '../../checker/script-cluster.ts';
 
 /** Goal: a route is not judged by a port or a name that we guessed, and any other route still is. */

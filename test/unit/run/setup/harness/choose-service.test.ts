@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import { chooseService } from '../../../../../src/run/setup/harness/choose-service.ts';
-import { serviceClients } from '../../../../../src/source/parts/services/service-clients.ts';
+import { serviceClients } from '../../../../../src/source/routes/routing.ts';
 
 function object(kind: string, name: string, spec: object, namespace = 'shop'): KubeObject {
   return {

@@ -7,11 +7,8 @@ import type { KubeObject } from '../../../../../src/model/kube/kube-object.ts';
 import type { TopologyName } from '../../../../../src/model/plan.ts';
 import { ownAppObjects } from '../../../../../src/run/setup/harness/own-app.ts';
 import { partOf } from '../../../../../src/source/parts/part.ts';
-import {
-  redisContainer,
-  sentinelContainer,
-} from '../../../../../src/source/parts/server-container.ts';
 import { roleServices } from '../../../../../src/source/parts/services/role-services.ts';
+import { redisContainer, sentinelContainer } from '../../../../../src/source/server/signs.ts';
 
 /**
  * The built-in app connects as an app of that topology would, and a Sentinel is not a data server.

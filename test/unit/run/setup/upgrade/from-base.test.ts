@@ -6,7 +6,7 @@ import type { Plan, SetupPlan } from '../../../../../src/model/plan.ts';
 import { loginsOf } from '../../../../../src/pod/logins.ts';
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
 import { asUpgradeFromBase } from '../../../../../src/run/setup/upgrade/from-base.ts';
-import { nextLoginVariables } from '../../../../../src/source/login/password.ts';
+import { nextLoginVariables } from '../../../../../src/source/login/credentials.ts';
 import { dataEndsWithPod } from '../../../../../src/source/parts/restart-data-loss.ts';
 import { site, sitePassword, withServerPassword } from '../../../../support/site-changes.ts';
 import { plan } from '../../../checker/script-plan.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
-import { canFailOver, expectsElection } from '../../../../src/model/redundancy.ts';
-import { declaredRedundancy } from '../../../../src/source/parts/redundancy.ts';
+import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
+import { canFailOver, expectsElection } from '../../../src/model/redundancy.ts';
+import { declaredRedundancy } from '../../../src/source/server-facts.ts';
 
 const servers = (replicas: number, ...args: string[]): KubeObject => ({
   apiVersion: 'apps/v1',

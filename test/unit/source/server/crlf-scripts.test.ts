@@ -3,7 +3,7 @@ import { parseManifests } from '../../../../src/kube/manifest-text.ts';
 import type { PodState } from '../../../../src/model/kube/pod.ts';
 import { SetupBroken } from '../../../../src/run/context.ts';
 import { withScriptCause } from '../../../../src/run/setup/start/script-cause.ts';
-import { crlfWarnings } from '../../../../src/source/render/crlf-scripts.ts';
+import { crlfWarnings } from '../../../../src/source/server/mistakes.ts';
 
 const script = '#!/bin/sh\r\nexec redis-server\r\n';
 
