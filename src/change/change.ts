@@ -5,7 +5,7 @@ import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { Plan } from '../model/plan.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import type { Source } from '../source/source.ts';
-import type { NewImages } from '../source/upgrade/new-images.ts';
+import type { NewImages } from '../source/upgrade/image-changes.ts';
 import type { ChangedRoutes } from './compare/changed-routes.ts';
 import type { RenderEdits } from './compare/render-edits.ts';
 

@@ -3,7 +3,7 @@ import { hasChart, type Plan } from '../model/plan.ts';
 import { providerTraits } from '../model/provider-traits.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import type { Where } from '../source/source.ts';
-import { chartCapabilities } from '../source/target/chart-capabilities.ts';
+import { chartCapabilities } from '../source/target/where.ts';
 
 /**
  * What a run on this provider would tell its charts about Kubernetes. Lint asks no cluster, so the

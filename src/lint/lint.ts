@@ -11,7 +11,7 @@ import { emptySource, type PlanSource } from '../plan/plan-source.ts';
 import { ownSource, requireSetupToLint, sourceFieldIds } from '../plan/source-fields.ts';
 import { hideChartSecrets, undeployedSecrets } from '../redact/chart-secrets.ts';
 import { hiding } from '../redact/filter.ts';
-import { releaseHint } from '../source/gitops/as-manifests.ts';
+import { releaseHint } from '../source/gitops/find-releases.ts';
 import { requireConfigMaps } from '../source/login/secret-references.ts';
 import { serverWorkloads } from '../source/parts/workloads.ts';
 import { planFrom, readPlan } from '../source/plan-from.ts';

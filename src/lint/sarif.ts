@@ -9,7 +9,7 @@ import { shownIn } from '../platform/outlet.ts';
 import { recordOutput } from '../platform/own-checkout.ts';
 import { toolVersion } from '../platform/tool-version.ts';
 import { fixLines } from '../report/text/fix-text.ts';
-import { guardPath } from '../source/fork-guard.ts';
+import { guardPath } from '../source/render/outside-references.ts';
 import { lintRules } from './catalogue.ts';
 import type { LintResult } from './result.ts';
 

@@ -14,12 +14,12 @@ import type { Where } from '../source/source.ts';
 import type { PreparedStep } from '../source/step.ts';
 import { chooseProvider, obstacleOf, refuseObstacle } from '../source/target/choose-provider.ts';
 import { refuseUnfitFaults } from '../source/target/fault-fit.ts';
-import { imageWarnings } from '../source/target/image-warnings.ts';
-import { untestedFamilies } from '../source/target/ip-family.ts';
 import {
+  imageWarnings,
   operatorImageWarnings,
   undefinedKindWarnings,
-} from '../source/target/operator-warnings.ts';
+  untestedFamilies,
+} from '../source/target/warnings.ts';
 import { whereOf } from '../source/target/where.ts';
 import { confinementGaps, gapWarnings } from './setup/confinement.ts';
 import { refuseOtherTopology, refuseUnfitReplicas } from './setup/declared-topology.ts';

@@ -4,7 +4,7 @@ import { formatMs } from '../model/duration.ts';
 import { defaultFault } from '../model/fault.ts';
 import { type FaultStep, sentinelStep } from '../model/fault-step.ts';
 import { markedPart, serversIn } from '../source/parts/redis-service.ts';
-import { withoutUnsupportedHolds } from '../source/target/fault-needs.ts';
+import { withoutUnsupportedHolds } from '../source/target/fault-fit.ts';
 import { topologyOf } from '../topology/catalogue.ts';
 import { expandFaults } from '../topology/fault-list.ts';
 import type { Topology } from '../topology/topology.ts';

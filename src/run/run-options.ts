@@ -10,7 +10,7 @@ import type { Comparison } from '../report/compare/compare.ts';
 import type { Setup } from '../source/setup.ts';
 import type { Where } from '../source/source.ts';
 import type { ProviderNeeds } from '../source/target/choose-provider.ts';
-import type { NewImages } from '../source/upgrade/new-images.ts';
+import type { NewImages } from '../source/upgrade/image-changes.ts';
 import type { LintSettings } from './profile/lint-settings.ts';
 import type { Progress } from './watch/progress.ts';
 

@@ -10,7 +10,7 @@ import { emptySource } from '../plan/plan-source.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { inputLabel, readInputText } from '../platform/input-text.ts';
 import { commandPaths, expectFolders } from '../platform/own-checkout.ts';
-import { guardPath, guardSettings } from './fork-guard.ts';
+import { guardPath, guardSettings } from './render/outside-references.ts';
 
 /**
  * Combines the plan file with flags or inputs into one plan.

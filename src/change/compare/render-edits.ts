@@ -3,7 +3,7 @@
 import { join, relative } from 'node:path';
 import type { RenderPlan } from '../../model/plan.ts';
 import { pathKind, sha256OfFile } from '../../platform/files.ts';
-import { filesNamed, scriptsOf } from '../../source/render/watched-files.ts';
+import { filesNamed, scriptsOf } from '../../source/render/command.ts';
 import { withoutIgnored } from './lost-files.ts';
 
 export interface RenderEdits {

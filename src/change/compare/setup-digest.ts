@@ -17,8 +17,7 @@ import { isShipped, type Plan } from '../../model/plan.ts';
 import { isReleaseFile } from '../../model/release-file.ts';
 import { remarksOfKind, unappliedFiles } from '../../model/remark.ts';
 import { pathKind } from '../../platform/files.ts';
-import { deployersRemarks } from '../../source/gitops/as-manifests.ts';
-import { releasesIn } from '../../source/gitops/find-releases.ts';
+import { deployersRemarks, releasesIn } from '../../source/gitops/find-releases.ts';
 import { Repository } from '../../source/gitops/repository.ts';
 import type { RenderedChart } from '../../source/render/chart.ts';
 import {

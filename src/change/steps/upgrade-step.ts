@@ -4,13 +4,11 @@ import { freshInstall, operatorGaps, warningsBeforeRollout } from '../../checker
 import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { defaultFault, upgradeFault } from '../../model/fault.ts';
 import type { Plan } from '../../model/plan.ts';
-import { notTestedPrefix } from '../../model/report.ts';
-import { type Report } from '../../model/report.ts';
-import { excludedSuffix } from '../../model/report.ts';
+import { excludedSuffix, notTestedPrefix, type Report } from '../../model/report.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import { isFailure } from '../../model/verdict/finding.ts';
 import { type PlannedUpgrade, upgradeFromBase } from '../../run/upgrade-from-base.ts';
-import { unreadSettings } from '../../source/upgrade/unread-settings.ts';
+import { unreadSettings } from '../../source/upgrade/rollout.ts';
 import { readEvents, readEvidence } from '../../stored/stored-evidence.ts';
 import {
   afterFailover,

@@ -10,7 +10,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { SetupStep } from '../../model/plan.ts';
 import { notAppliedWarnings } from '../../source/gitops/declared-release.ts';
 import { operatorsIn } from '../../source/parts/workloads.ts';
-import { podReferences } from '../../source/select/named-objects.ts';
+import { podReferences } from '../../source/select/related-objects.ts';
 import type { Source } from '../../source/source.ts';
 import type { OperatorSource } from '../search/operators.ts';
 import { wordsIn } from '../search/signs.ts';

@@ -5,7 +5,7 @@ import { isWorkload } from '../../kube/resolved/objects.ts';
 import { asList, asMap, asText } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { hasLabels } from '../../model/kube/label-selector.ts';
-import { podReferences } from '../../source/select/named-objects.ts';
+import { podReferences } from '../../source/select/related-objects.ts';
 import { serversOf } from '../../source/server/server.ts';
 import { type FoundSetup, foldersAround, placeOf, withAdvice } from './found.ts';
 import { areSame, Nearest, type Place } from './nearest.ts';

@@ -1,7 +1,7 @@
 /** The search does not run a templated Helmfile, so it has only its text to go by. */
 
 import { posix } from 'node:path';
-import { helmfileEnvironments } from '../../source/gitops/helmfile-environments.ts';
+import { helmfileEnvironments } from '../../source/gitops/helmfile.ts';
 import { Repository as ReleaseRepository } from '../../source/gitops/repository.ts';
 import type { FoundSetup } from './found.ts';
 import { pathFrom, type Repository } from './repository.ts';

@@ -4,8 +4,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
 import type { Client, Route, Routing, Setting } from '../../source/routes/route.ts';
 import { routingAround } from '../../source/routes/routing.ts';
-import { selectingObjects } from '../../source/select/attached-objects.ts';
-import { podReferences } from '../../source/select/named-objects.ts';
+import { podReferences, selectingObjects } from '../../source/select/related-objects.ts';
 
 export function routingBeside(
   objects: readonly KubeObject[],

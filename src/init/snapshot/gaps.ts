@@ -8,7 +8,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { redisPartsOf } from '../../redact/redis-parts.ts';
 import { separateSetups } from '../../source/parts/declared-setups.ts';
 import { serverWorkloads } from '../../source/parts/workloads.ts';
-import { apiCall } from '../../source/select/named-objects.ts';
+import { apiCall } from '../../source/select/related-objects.ts';
 import { podTexts } from '../../source/server/texts.ts';
 import { ownersOf } from './declared-objects.ts';
 import { exportersIn } from './runnable.ts';

@@ -11,7 +11,7 @@ import { asList, asMap, textsIn, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { placeholder } from '../../source/routes/route.ts';
 import { indexWhole, suppliersOf } from '../../source/select/left-out.ts';
-import { podReferences } from '../../source/select/named-objects.ts';
+import { podReferences } from '../../source/select/related-objects.ts';
 import { hasWord, podTexts } from '../../source/server/texts.ts';
 import { secretUses } from '../../source/stand-ins/secret-uses.ts';
 import { appsOf } from '../clients.ts';

@@ -14,7 +14,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { inContainer } from '../../remedy/forms.ts';
 import { movedData, waitForOldPod } from '../../remedy/storage.ts';
 import { recreate } from '../../remedy/workload.ts';
-import { podReferences } from '../../source/select/named-objects.ts';
+import { podReferences } from '../../source/select/related-objects.ts';
 import { ephemeralFolder, persistentFolder } from '../../source/server/mistakes.ts';
 import { persistenceOf } from '../../source/server/persistence.ts';
 import { type Server, settingValue } from '../../source/server/server.ts';

@@ -9,7 +9,7 @@ import { wholeReferences } from '../../kube/resolved/references.ts';
 import { asList, asMap, textsIn } from '../../model/json-value.ts';
 import { monitoredNames } from '../../source/routes/peer-names.ts';
 import { mayOnlyWait, otherHeirs, placeholder, type Setting } from '../../source/routes/route.ts';
-import { podReferences } from '../../source/select/named-objects.ts';
+import { podReferences } from '../../source/select/related-objects.ts';
 import { isUnfilled } from '../../source/select/supporting-workloads.ts';
 import {
   commandOf,

@@ -11,7 +11,7 @@ import {
   onKindWith,
 } from '../../source/scheduling/unschedulable.ts';
 import type { Setup } from '../../source/setup.ts';
-import { replaceableMakers } from '../../source/stand-ins/secret-makers.ts';
+import { replaceableMakers } from '../../source/stand-ins/stand-ins.ts';
 import { chooseProvider } from '../../source/target/choose-provider.ts';
 import { objectsAfter } from '../../source/upgrade/rollout.ts';
 

@@ -12,7 +12,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { stopAtFirst } from '../../model/obstacles.ts';
 import { defaultAppService, hasUpgrade, isShipped, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
-import { releaseHint } from '../../source/gitops/as-manifests.ts';
+import { releaseHint } from '../../source/gitops/find-releases.ts';
 import {
   type Credentials,
   credentialsOf,
@@ -30,9 +30,9 @@ import { refuseUnsupported, unsupportedRemarks } from '../../source/server/unsup
 import type { Setup } from '../../source/setup.ts';
 import { objectsOf, type Where } from '../../source/source.ts';
 import { standInFields, withStandIns } from '../../source/stand-ins/stand-ins.ts';
-import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
+import { refuseUnsuitableFault, withoutUnsupportedHolds } from '../../source/target/fault-fit.ts';
 import { changesByToImages, serverImages } from '../../source/upgrade/image-changes.ts';
-import { blameNextSetup, upgradedPlan } from '../../source/upgrade/upgraded-plan.ts';
+import { blameNextSetup, upgradedPlan } from '../../source/upgrade/render-upgrade.ts';
 import { drillRemarks, isHeld } from './drill.ts';
 import { dialableServices, newAccess } from './harness/access.ts';
 import { appUnderLoad } from './harness/app-under-load.ts';

@@ -7,7 +7,7 @@ import { requireReferences } from '../../source/login/secret-references.ts';
 import { prepareSteps } from '../../source/prepare-steps.ts';
 import type { Setup } from '../../source/setup.ts';
 import { manifestsOf, type Where } from '../../source/source.ts';
-import { withStepStandIns } from '../../source/stand-ins/steps.ts';
+import { withStepStandIns } from '../../source/stand-ins/stand-ins.ts';
 import type { PreparedStep } from '../../source/step.ts';
 import { refuseGaps } from './confinement.ts';
 import { requireDrillJobs } from './drill.ts';

@@ -18,7 +18,11 @@ import {
 } from '../../model/report.ts';
 import type { ImagePulls, Provider } from '../../provider/provider.ts';
 import type { Setup } from '../../source/setup.ts';
-import { imageSource, type NewImages, newImagesBetween } from '../../source/upgrade/new-images.ts';
+import {
+  imageSource,
+  type NewImages,
+  newImagesBetween,
+} from '../../source/upgrade/image-changes.ts';
 
 type Declared = Pick<Setup, 'objects'> & Partial<Setup>;
 type Replace = NonNullable<Provider['replaceImages']>;

@@ -3,8 +3,7 @@ import { serversIn } from '../../source/parts/redis-service.ts';
 import type { Setup } from '../../source/setup.ts';
 import type { PreparedStep } from '../../source/step.ts';
 import { chooseProvider } from '../../source/target/choose-provider.ts';
-import { withNeededWorker } from '../../source/target/fault-fit.ts';
-import { withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
+import { withNeededWorker, withoutUnsupportedHolds } from '../../source/target/fault-fit.ts';
 import {
   type PreparedClients,
   packingNeedsProvider,

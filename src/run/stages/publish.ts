@@ -22,7 +22,7 @@ import { loadRates } from '../../report/rate-slices.ts';
 import { hasHiddenValues, hiddenValuesComment } from '../../report/replay.ts';
 import { summaryMarkdown } from '../../report/summary-markdown.ts';
 import { releasesOf } from '../../source/setup.ts';
-import { untestedFamilies } from '../../source/target/ip-family.ts';
+import { untestedFamilies } from '../../source/target/warnings.ts';
 import { digestEvidence } from '../../stored/evidence-files.ts';
 import { reportPage } from '../../stored/html-page.ts';
 import type { ReportFolder } from '../../stored/report-folder.ts';

@@ -10,8 +10,12 @@ import type { Plan } from '../../model/plan.ts';
 import { type BatteryEntry, battery } from '../../model/suite.ts';
 import type { RowResult } from '../../report/suite/suite.ts';
 import { nodesNeeded } from '../../source/scheduling/unschedulable.ts';
-import { type DeclaredFacts, faultObstacle, hasSentinels } from '../../source/target/fault-fit.ts';
-import { withoutUnsupportedHolds } from '../../source/target/fault-needs.ts';
+import {
+  type DeclaredFacts,
+  faultObstacle,
+  hasSentinels,
+  withoutUnsupportedHolds,
+} from '../../source/target/fault-fit.ts';
 import { declareWorkloads } from '../applications/workloads/declare.ts';
 
 export interface SetupFacts extends DeclaredFacts {

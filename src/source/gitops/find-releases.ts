@@ -1,10 +1,33 @@
-import { chartSources, isApplication, readApplication } from './argo-application.ts';
-import type { DeclaredRelease } from './declared-release.ts';
-import { deployed, routesOf } from './flux/deployed.ts';
+/** Finds the Helm releases that a repository declares, and the one that the user means. */
+
+import { globSync } from 'node:fs';
+import { basename, dirname, posix, resolve } from 'node:path';
+import { leavesOf } from '../../kube/helm/values-tree.ts';
+import type { ProgramSearch } from '../../kube/kustomize/program.ts';
+import { kustomizationNames } from '../../kube/kustomize/words.ts';
+import { UsageError } from '../../model/errors.ts';
+import { asList, asMap, asText, fieldAt } from '../../model/json-value.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Remark } from '../../model/remark.ts';
+import { shellWord } from '../../model/text/shell-word.ts';
+import { pathKind } from '../../platform/files.ts';
+import { chartSources, isApplication, readApplication, sourcesOf } from './argo-application.ts';
+import { type DeclaredRelease, fileAndLine } from './declared-release.ts';
+import { deployed, routesOf, withBuiltApplier } from './flux/deployed.ts';
 import { isHelmRelease, readHelmReleases } from './flux/helm-release.ts';
-import { helmfileEntries, isHelmfile, needsProgram, readHelmfileRelease } from './helmfile.ts';
+import { fluxKustomizationGroup, Layout } from './flux/layout.ts';
+import { patchesOf } from './flux/patches.ts';
+import { isSwitchedOff, Substitution } from './flux/variables.ts';
+import {
+  helmfileEntries,
+  helmfileEnvironments,
+  isHelmfile,
+  needsProgram,
+  readHelmfileRelease,
+} from './helmfile.ts';
+import { buildRelease } from './helmfile-program.ts';
 import { Reading } from './reading.ts';
-import { type Declaration, Repository } from './repository.ts';
+import { type Declaration, isKind, Repository } from './repository.ts';
 import { sitesOf, withSites } from './sites.ts';
 
 /**
@@ -90,4 +113,264 @@ function mayDeclareRelease(text: string): boolean {
 
 function counted(releases: readonly DeclaredRelease[]): DeclaredRelease[] {
   return releases.map((release) => ({ ...release, isOneOfSeveral: releases.length > 1 }));
+}
+
+export interface ReleaseChoice {
+  /** The file, as in `--chart`. */
+  readonly path: string;
+  readonly releaseName?: string | undefined;
+  /** Tells releases of the same name apart. */
+  readonly namespace: string;
+  /** From the root of the repository. */
+  readonly site?: string | undefined;
+  readonly runHelmfile?: boolean | undefined;
+  readonly helmfileEnvironment?: string | undefined;
+}
+
+export interface ChosenRelease {
+  readonly repository: Repository;
+  readonly release: DeclaredRelease;
+}
+
+/**
+ * The release that a file declares, read within the file's own checkout.
+ * @throws UsageError when it has none or several, or needs `helmfile` and may not start it
+ */
+export async function chooseRelease(
+  choice: ReleaseChoice,
+  search: Pick<ProgramSearch, 'env' | 'signal'>,
+): Promise<ChosenRelease> {
+  const { path } = choice;
+  if ((await pathKind(path)) !== 'file') {
+    throw new UsageError(`chart ${path}: there is no such folder or file`);
+  }
+  const repository = Repository.around(path);
+  const file = repository.inside('.', resolve(path));
+  if (file === null) {
+    throw new UsageError(
+      `chart ${path}: it links to a file outside its repository; name that file`,
+    );
+  }
+  const choose = (all: readonly DeclaredRelease[]) => among(all, choice, repository, file);
+  const needs = isHelmfile(file, repository.text(file) ?? '') && needsProgram(repository, file);
+  const site = choice.site === undefined ? null : knownSite(repository, file, choice.site);
+  if (!needs) return { repository, release: choose(releasesIn(repository, file, null, site)) };
+  const { position, why } = needs;
+  if (!choice.runHelmfile) {
+    throw new UsageError(
+      `only helmfile can read this Helmfile, because ${why}. That can run commands of the repository, so only run and suite start it; if you trust the file, add --run-helmfile`,
+      { position },
+    );
+  }
+  const environment = choice.helmfileEnvironment ?? (search.env.HELMFILE_ENVIRONMENT || 'default');
+  const others = helmfileEnvironments(repository, file).filter((one) => one !== environment);
+  const hint =
+    others.length > 0 ? `; --helmfile-environment chooses another: ${others.join(', ')}` : '';
+  const remark = `${fileAndLine(position)}: read for the environment ${environment}${hint}`;
+  try {
+    const release = await buildRelease({ repository, file, position, environment }, choose, search);
+    return { repository, release: { ...release, remarks: [remark, ...release.remarks] } };
+  } catch (error) {
+    if (error instanceof UsageError && hint) error.message += `\n${remark}`;
+    throw error;
+  }
+}
+
+function knownSite(repository: Repository, file: string, given: string): string {
+  const sites = sitesOf(repository, file);
+  const site = repository.fromRoot(given, file);
+  if (site !== null && sites.includes(site)) return site;
+  const others = sites.length > 0 ? `its sites are ${sites.join(', ')}` : 'it has no site';
+  throw new UsageError(`site ${given}: it does not deploy ${repository.shown(file)}; ${others}`);
+}
+
+/** With one release, a name that matches none renames it. */
+function among(
+  all: readonly DeclaredRelease[],
+  { path, releaseName, namespace }: ReleaseChoice,
+  repository: Repository,
+  file: string,
+): DeclaredRelease {
+  if (all.length === 0) throw noRelease(repository, file, path);
+  const having = (field: 'name' | 'releaseName') => all.filter((one) => one[field] === releaseName);
+  const named = [having('name'), having('releaseName')].find((some) => some.length > 0);
+  const candidates = named ?? all;
+  const [only, other] =
+    named && named.length > 1 ? named.filter((one) => one.namespace === namespace) : candidates;
+  if (only !== undefined && other === undefined) return only;
+  const listed = candidates.map(
+    (one) => `${one.name} (line ${one.line}${named ? `, namespace ${one.namespace}` : ''})`,
+  );
+  const missing = releaseName !== undefined && !named ? `, and none is called ${releaseName}` : '';
+  throw new UsageError(
+    `chart ${path}: it declares several releases${missing}; choose one with ${named ? '--namespace' : '--release-name'}: ${listed.join(', ')}`,
+  );
+}
+
+function noRelease(repository: Repository, file: string, path: string): UsageError {
+  const refuse = (message: string) => new UsageError(`chart ${path}: ${message}`);
+  if (basename(file) === 'Chart.yaml') return refuse(`name its folder: --chart ${dirname(path)}`);
+  const text = repository.text(file) ?? '';
+  const declarations = repository.parse(file);
+  if (isHelmfile(file, text)) return refuse('this Helmfile installs no release');
+  for (const one of declarations) {
+    const shown = (folder: unknown) => {
+      const inside = repository.fromRoot(asText(folder) ?? '.', file);
+      return inside === null ? 'FOLDER' : repository.shown(inside);
+    };
+    if (isKind(one, 'ApplicationSet', 'argoproj.io')) {
+      return refuse(
+        'an ApplicationSet is not read; save one of its Applications (argocd appset generate) and name that file',
+      );
+    }
+    if (isKind(one, 'Kustomization', fluxKustomizationGroup)) {
+      const folder = shown(asMap(one.value.spec).path);
+      return refuse(
+        `this Flux Kustomization applies ${folder}; name the HelmRelease's file there, or give --manifests ${folder}`,
+      );
+    }
+    const [source] = isApplication(one) ? sourcesOf(one) : [];
+    if (source === undefined) continue;
+    return refuse(
+      source.value.plugin
+        ? 'its Application is rendered by a plugin, which is not run; give the result with --manifests'
+        : `its Application deploys no Helm chart; give --manifests ${shown(source.value.path)}`,
+    );
+  }
+  const isManifest = declarations.some(({ value }) => value.kind !== undefined);
+  return refuse(
+    `it declares no Flux HelmRelease, Argo CD Application or Helmfile release; ${isManifest ? `for manifests use --manifests ${path}` : `for a chart's values use --chart CHART --values ${path}`}`,
+  );
+}
+
+const maxListed = 10;
+
+/**
+ * The flags that test the releases in these manifests, as a clause; null when they have none. Those
+ * that mention Redis are preferred.
+ * @param paths one on each line, as in `--manifests`
+ */
+export function releaseHint(paths: string | null): string | null {
+  const found = (paths?.split('\n') ?? []).flatMap((path) => {
+    const literal = globSync(path.replaceAll(/[*?[\]{}()]/g, '[$&]'));
+    return (literal.length > 0 ? literal : globSync(path)).flatMap(releasesAt);
+  });
+  const ofRedis = found.filter(({ release: { name, chartName } }) =>
+    /redis|valkey/i.test(`${name} ${chartName}`),
+  );
+  const flags = (ofRedis.length > 0 ? ofRedis : found).map(({ path, release }) => {
+    const name = release.isOneOfSeveral ? ` --release-name ${shellWord(release.name ?? '')}` : '';
+    return `--chart ${shellWord(path)}${name}`;
+  });
+  if (flags.length === 0) return null;
+  const more = flags.length > maxListed ? `, or one of ${flags.length - maxListed} more` : '';
+  const what = flags.length === 1 ? 'a Helm release, whose' : 'Helm releases, whose';
+  return `it declares ${what} objects come from a chart; in place of --manifests give ${flags.slice(0, maxListed).join(', or ')}${more}`;
+}
+
+function releasesAt(path: string): { readonly path: string; readonly release: DeclaredRelease }[] {
+  const repository = Repository.around(path);
+  const given = repository.inside('.', resolve(path));
+  if (given === null) return [];
+  const folderOf = (file: string) => resolve('/', file, '..');
+  const isKustomization = /(^|\/)(kustomization\.ya?ml|Kustomization)$/.test(given);
+  const isFile = !isKustomization && repository.text(given) !== null;
+  const folder = isKustomization ? folderOf(given) : resolve('/', given);
+  const isIncluded = (file: string) => {
+    if (folderOf(file) === folder) return true;
+    if (!/helm\.toolkit\.fluxcd\.io|argoproj\.io/.test(repository.text(file) ?? '')) return false;
+    const overlays = Layout.of(repository)
+      .routesOf(file)
+      .flatMap((route) => route.overlays);
+    return overlays.some((overlay) => folderOf(overlay.file) === folder);
+  };
+  const files = isFile
+    ? [given]
+    : repository.files.filter((file) => /\.(ya?ml|gotmpl)$/i.test(file) && isIncluded(file));
+  const all = files.flatMap((file) => releasesIn(repository, file));
+  // An overlay's patch stands for the release that it changes.
+  const isPatch = ({ file }: DeclaredRelease) => Layout.of(repository).patchedWith(file).length > 0;
+  const isPatched = (release: DeclaredRelease) =>
+    !isPatch(release) && all.some((one) => one.name === release.name && isPatch(one));
+  return all.flatMap((release) =>
+    all.length > 1 && isPatched(release) ? [] : { path: repository.shown(release.file), release },
+  );
+}
+
+/**
+ * The remarks on what Flux and Argo CD change in these objects on their way into a cluster.
+ * @param paths one on each line, as in `--manifests`
+ */
+export function deployersRemarks(
+  paths: string | null | undefined,
+  objects: readonly KubeObject[],
+): Remark[] {
+  const repositories = new Map<string, Repository>();
+  return (paths?.split('\n') ?? []).flatMap((path) => {
+    const own = Repository.around(path);
+    const repository = repositories.get(own.root) ?? own;
+    repositories.set(own.root, repository);
+    // A glob stands for its folder.
+    const given = repository.inside('.', resolve(path.replace(/[^/]*([*?[{]|!\().*/, '')));
+    if (given === null || !repository.has(given)) return [];
+    const kustomization = kustomizationNames.map((name) => posix.join(given, name));
+    const file = kustomization.find((one) => repository.has(one)) ?? given;
+    const hasFlux = repository.byName('Kustomization', fluxKustomizationGroup).size > 0;
+    const sites = hasFlux ? Layout.of(repository).sitesOf(file) : [];
+    const argo = new Reading(repository, null);
+    noteApplications(argo, given);
+    return [
+      argo,
+      ...sites.map((site) => readAppliers(new Reading(repository, null, site), file, objects)),
+    ].flatMap(({ remarks }) => remarks);
+  });
+}
+
+function noteApplications(reading: Reading, given: string): void {
+  const { repository } = reading;
+  for (const application of [...repository.byName('Application', 'argoproj.io').values()].flat()) {
+    for (const { value, field } of sourcesOf(application)) {
+      if (!value.kustomize || repository.fromRoot(String(value.path), application.file) !== given)
+        continue;
+      reading.notApplied(application, [...field, 'kustomize'], "the Application's kustomize");
+    }
+  }
+}
+
+function readAppliers(reading: Reading, file: string, objects: readonly KubeObject[]): Reading {
+  const { repository } = reading;
+  for (const route of routesOf(reading, file)) {
+    const { applier } = withBuiltApplier(reading, route);
+    if (applier === null) continue;
+    // The overlays outside the given folder count too: they are what this cluster gets.
+    const overlays = route.overlays.filter((one) => one.file !== file);
+    for (const object of objects) {
+      const declaration = { ...applier, value: { ...object } };
+      for (const { owner, field } of patchesOf(repository, { overlays, applier }, declaration))
+        reading.notApplied(owner, field, `this patch of ${object.kind} ${object.metadata.name}`);
+    }
+    const text = JSON.stringify(objects);
+    for (const owner of [...overlays, applier]) {
+      const prefix = owner === applier ? ['spec'] : [];
+      for (const field of ['images', 'replicas'].map((name) => [...prefix, name])) {
+        const names = asList(fieldAt(owner.value, field)).map((one) => String(asMap(one).name));
+        if (names.some((name) => text.includes(`"${name}`)))
+          reading.notApplied(owner, field, field.join('.'));
+      }
+    }
+    const variables = new Reading(repository, null, reading.site);
+    const substitution = new Substitution(variables, [route]);
+    const at = () => applier.at(['spec', 'postBuild']);
+    const isChanged = (one: KubeObject) =>
+      !isSwitchedOff({ ...one }) &&
+      leavesOf(one).some(
+        ([, leaf]) => `${leaf}`.includes('${') && substitution.text(`${leaf}`, at) !== leaf,
+      );
+    if (objects.some(isChanged)) {
+      const words =
+        'these variables are not substituted in manifests, so the tested objects may differ from yours';
+      reading.differs(at(), words, variables.inputs);
+    }
+  }
+  return reading;
 }

@@ -12,12 +12,10 @@ import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { chartReach, usesOf } from '../../plan/reach.ts';
 import { privateFolder } from '../../platform/private-folder.ts';
 import { runProcess } from '../../platform/process.ts';
-import { guardUses } from '../fork-guard.ts';
 import type { Chart } from '../render/chart.ts';
-import { outsideReference } from '../render/outside-references.ts';
-import type { ChosenRelease } from './choose-release.ts';
+import { guardUses, outsideReference } from '../render/outside-references.ts';
 import type { DeclaredRelease } from './declared-release.ts';
-import { releasesIn } from './find-releases.ts';
+import { type ChosenRelease, releasesIn } from './find-releases.ts';
 import { Repository } from './repository.ts';
 
 /** @throws UsageError for a local chart that refers to something outside its repository */

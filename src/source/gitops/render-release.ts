@@ -11,7 +11,6 @@ import { firstFew } from '../../model/text/quantity.ts';
 import type { YamlPath } from '../../model/yaml/document.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { type Chart, type RenderedChart, renderChart } from '../render/chart.ts';
-import { chooseRelease } from './choose-release.ts';
 import {
   type DeclaredRelease,
   fileAndLine,
@@ -20,6 +19,7 @@ import {
   settingFiles,
   unknownsIn,
 } from './declared-release.ts';
+import { chooseRelease } from './find-releases.ts';
 import { fetchChartOf, sourceOf, withChartFiles } from './release-chart.ts';
 import { foldersAbove } from './repository.ts';
 import {

@@ -9,7 +9,7 @@ import { asMap, valueAt } from '../../model/json-value.ts';
 import { compareNames, type KubeObject, sortedByName } from '../../model/kube/kube-object.ts';
 import { matchesSelector, serviceSelects } from '../../model/kube/label-selector.ts';
 import { isProxyProgram } from '../routes/proxy-program.ts';
-import { selectorOf } from '../select/attached-objects.ts';
+import { selectorOf } from '../select/related-objects.ts';
 import { busOffset, exporterPorts, redisPort, sentinelPort } from '../server/signs.ts';
 import {
   type DeclaredServer,

@@ -10,8 +10,8 @@ import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { listFolder, pathKind } from '../../platform/files.ts';
 import { inputLabel, readInputText, standardInput } from '../../platform/input-text.ts';
-import { guardPath } from '../fork-guard.ts';
 import { buildKustomization } from './kustomization.ts';
+import { guardPath } from './outside-references.ts';
 
 interface Loading extends ProgramSearch {
   readonly parsing: Parsing;

@@ -10,12 +10,14 @@ import {
   calledServices,
   governingObjects,
   isServiceFor,
+  namedObjects,
+  needsDriver,
+  podReferences,
   requiredNeighbours,
   selectingObjects,
   selectorOf,
   unattachedObjects,
-} from './attached-objects.ts';
-import { namedObjects, needsDriver, podReferences } from './named-objects.ts';
+} from './related-objects.ts';
 import { type Core, isUnfilled, makersOf, supportingWorkloads } from './supporting-workloads.ts';
 
 export interface ClosureOptions {

@@ -8,9 +8,8 @@ import { asList, asMap, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { serverWorkloads } from '../parts/workloads.ts';
 import { hasWord, podTexts } from '../server/texts.ts';
-import { selectorOf } from './attached-objects.ts';
 import { suppliesSecret } from './closure.ts';
-import { namedObjects, podReferences } from './named-objects.ts';
+import { namedObjects, podReferences, selectorOf } from './related-objects.ts';
 import { clientProgram, hostsOf } from './supporting-workloads.ts';
 
 export interface SplitSource {

@@ -25,7 +25,7 @@ import type { RenderedChart } from '../render/chart.ts';
 import { refuseUnsupported } from '../server/unsupported.ts';
 import { isCalled } from './closure.ts';
 import { indexWhole, type SplitSource } from './left-out.ts';
-import { podReferences } from './named-objects.ts';
+import { podReferences } from './related-objects.ts';
 import { type Selection, type SelectOptions, selectRedis } from './select-redis.ts';
 
 /** What exists before a set-up is applied. */

@@ -19,7 +19,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { isForWrites, listenerOf, runsOnlyProxy } from '../routes/proxy-program.ts';
 import { ownNameOf, redisWord } from '../server/signs.ts';
 import { hasWord, podTexts } from '../server/texts.ts';
-import { podReferences, type Reference } from './named-objects.ts';
+import { podReferences, type Reference } from './related-objects.ts';
 
 /** The servers under test, or the resources from which an operator makes them. */
 export interface Core {

@@ -1,17 +1,12 @@
-/** The workloads that create a Secret, and whether a stand-in may take their place. */
+/** The workloads that create a Secret. */
 
 import { mayWrite, rulesOf } from '../../kube/accounts.ts';
-import { mapImages } from '../../kube/images.ts';
 import { isBatch } from '../../kube/object-facts.ts';
-import { containersIn } from '../../kube/resolved/containers.ts';
 import { indexOf, podSpecOf } from '../../kube/resolved/objects.ts';
 import { asList, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import type { SetupPlan } from '../../model/plan.ts';
-import { whyNoStandIn } from '../../provider/embedded/image-scripts.ts';
 import { secretReferences } from '../login/secret-references.ts';
-import { podReferences } from '../select/named-objects.ts';
-import { isUnfilled, makersOf, supportingWorkloads } from '../select/supporting-workloads.ts';
+import { makersOf } from '../select/supporting-workloads.ts';
 import { hasWord, podTexts } from '../server/texts.ts';
 
 /** The deployed workloads that create the Secret. */
@@ -43,30 +38,4 @@ export function omitsKey(
 ): boolean {
   const { script, configuration } = podTexts(indexOf(objects), maker);
   return hasWord(script, name) && !keys.every((key) => hasWord(`${script}\n${configuration}`, key));
-}
-
-/** The Jobs and CronJobs that embedded cannot run, and that Redis needs only for a Secret. */
-export function replaceableMakers(
-  { images }: SetupPlan,
-  objects: readonly KubeObject[],
-  servers: readonly KubeObject[],
-): readonly KubeObject[] {
-  const index = indexOf(objects);
-  const cannotRun = (job: KubeObject): boolean =>
-    mapImages([job], images, { allowUnused: true })
-      .objects.flatMap(containersIn)
-      .some((container) => whyNoStandIn(container, objects) !== null);
-  const jobs = index.workloads.filter(
-    (one) => isBatch(one) && mayWrite(index, one, ['secrets']) && cannotRun(one),
-  );
-  if (jobs.length === 0) return [];
-  const needed = [
-    ...supportingWorkloads(index, { servers, neighbours: [], ports: [] }),
-    ...index.workloads.flatMap((reader) =>
-      podReferences(reader)
-        .filter((one) => one.kind === 'ConfigMap' && isUnfilled(index, reader, one))
-        .flatMap((one) => makersOf(index, reader, one)),
-    ),
-  ];
-  return jobs.filter((job) => !needed.includes(job));
 }

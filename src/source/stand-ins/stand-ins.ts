@@ -1,28 +1,36 @@
 /** Stand-ins for what production supplies and the source lacks. Touches nothing. */
 
+import { mayWrite } from '../../kube/accounts.ts';
+import { mapImages } from '../../kube/images.ts';
+import { addRunLabels } from '../../kube/labels.ts';
+import { isBatch } from '../../kube/object-facts.ts';
+import { containersIn } from '../../kube/resolved/containers.ts';
 import {
   type DeclaredSecret,
   declaredSecrets,
   isEncryptedSecret,
   isUnfilledSecret,
 } from '../../kube/resolved/declared-secrets.ts';
-import { isWorkload } from '../../kube/resolved/objects.ts';
+import { indexOf, isWorkload } from '../../kube/resolved/objects.ts';
 import type { HiddenChanges } from '../../model/event/fault.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { isShipped, type Plan } from '../../model/plan.ts';
+import { isShipped, type Plan, type SetupPlan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import type { StandIn } from '../../model/report.ts';
 import { quantity } from '../../model/text/quantity.ts';
+import { whyNoStandIn } from '../../provider/embedded/image-scripts.ts';
 import { serverWorkloads } from '../parts/workloads.ts';
 import { nodesNeeded } from '../scheduling/unschedulable.ts';
+import { podReferences } from '../select/related-objects.ts';
+import { isUnfilled, makersOf, supportingWorkloads } from '../select/supporting-workloads.ts';
 import type { Setup } from '../setup.ts';
+import type { PreparedStep } from '../step.ts';
 import { assumedLogins } from './assumed-logins.ts';
 import { blankPasswordStandIns } from './blank-passwords.ts';
 import { withClaimStandIns } from './claims.ts';
 import { allows, type Labels, nodeLabelsFor, withLabelAliases } from './node-labels.ts';
 import { withoutMoves } from './node-moves.ts';
 import { givenPassword, randomPassword, type StandInPassword } from './password.ts';
-import { replaceableMakers } from './secret-makers.ts';
 import { withSecretVolumes } from './secret-volumes.ts';
 import { type SecretStandIn, secretStandIns } from './secrets.ts';
 import { withoutGrowth, withStorageStandIns } from './storage.ts';
@@ -174,4 +182,83 @@ function labelNeedText(
   // All but a sole node are workers beside a control plane.
   const nodes = Math.max(1, ...counts.map((count) => count.nodes - 1));
   return `; production needs at least ${quantity(nodes, 'node')} for the pods that require this label`;
+}
+
+/** The Jobs and CronJobs that embedded cannot run, and that Redis needs only for a Secret. */
+export function replaceableMakers(
+  { images }: SetupPlan,
+  objects: readonly KubeObject[],
+  servers: readonly KubeObject[],
+): readonly KubeObject[] {
+  const index = indexOf(objects);
+  const cannotRun = (job: KubeObject): boolean =>
+    mapImages([job], images, { allowUnused: true })
+      .objects.flatMap(containersIn)
+      .some((container) => whyNoStandIn(container, objects) !== null);
+  const jobs = index.workloads.filter(
+    (one) => isBatch(one) && mayWrite(index, one, ['secrets']) && cannotRun(one),
+  );
+  if (jobs.length === 0) return [];
+  const needed = [
+    ...supportingWorkloads(index, { servers, neighbours: [], ports: [] }),
+    ...index.workloads.flatMap((reader) =>
+      podReferences(reader)
+        .filter((one) => one.kind === 'ConfigMap' && isUnfilled(index, reader, one))
+        .flatMap((one) => makersOf(index, reader, one)),
+    ),
+  ];
+  return jobs.filter((job) => !needed.includes(job));
+}
+
+export interface PreparedSteps {
+  readonly steps: readonly PreparedStep[];
+  readonly setup: Setup;
+  /** Left out without stand-ins. */
+  readonly completed?: Completed;
+}
+
+/**
+ * Adds the stand-ins to the last step, which is the set-up itself.
+ * @param first the set-up from which this one is an upgrade
+ * @throws UsageError for missing content that no stand-in can replace
+ */
+export function withStepStandIns(
+  plan: Plan,
+  runId: string,
+  prepared: PreparedSteps,
+  first: Completed | null = null,
+): PreparedSteps {
+  const { setup } = prepared;
+  const earlier = prepared.steps.slice(0, -1);
+  const own = prepared.steps.at(-1);
+  if (own === undefined) return prepared;
+  // A Secret in an operator's own namespace is of no use to the set-up.
+  const ofSteps = earlier.flatMap(({ objects, namespace }) =>
+    objects.filter(({ kind }) => kind !== 'Secret' || namespace === own.namespace),
+  );
+  const source = { objects: own.objects, leftOut: setup.leftOut };
+  const completed = withStandIns(plan, runId, source, { ofSteps, first });
+  if (completed === null) return prepared;
+  const labels = { runId, namespace: own.namespace, clusterScoped: 'allow' } as const;
+  const { chart: given } = own;
+  // Helm renders the chart again on the cluster.
+  const chart = given && {
+    ...given,
+    finish: (live: readonly KubeObject[]) => {
+      const { objects } = withSecretVolumes(plan.setup, live, ofSteps);
+      return given.finish(withStorageStandIns(objects.map(withLabelAliases), ofSteps).objects);
+    },
+  };
+  const last = {
+    ...own,
+    ...(chart && { chart }),
+    objects: addRunLabels(completed.objects, labels),
+  };
+  const steps = [...earlier, last];
+  const objects = steps.flatMap((step) => step.objects);
+  return {
+    steps,
+    completed,
+    setup: { ...setup, objects, applied: objects, ...standInFields(plan, [completed]) },
+  };
 }

@@ -1,9 +1,10 @@
-/** Renders the chart to upgrade to as `helm upgrade` would, where Helm does not upgrade it. */
+/** The set-up to upgrade to: its plan, and its chart as `helm upgrade` would render it. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { chartFiles } from '../../kube/helm/chart-files.ts';
 import { hookEvents } from '../../kube/helm/chart-hooks.ts';
 import { rememberChartOrigins } from '../../kube/helm/chart-origin.ts';
+import { withoutReplaced } from '../../kube/helm/chart-values.ts';
 import { templateWithLookup } from '../../kube/helm/lookup-api.ts';
 import { readsCluster } from '../../kube/helm/template-inputs.ts';
 import {
@@ -13,11 +14,61 @@ import {
   rememberChartOrigin,
 } from '../../kube/manifest-source.ts';
 import { isEncrypted, textsByKey } from '../../kube/resolved/objects.ts';
+import { UsageError } from '../../model/errors.ts';
 import { textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
+import type { Plan } from '../../model/plan.ts';
+import { isReleaseFile } from '../../model/release-file.ts';
 import { notTestedPrefix } from '../../model/report.ts';
-import { chartError, type RenderedChart, renderedChart } from '../render/chart.ts';
+import { chartError, type RenderedChart, releaseName, renderedChart } from '../render/chart.ts';
 import type { Surroundings } from '../select/plan-selection.ts';
+
+/**
+ * The plan that would install the new set-up, in the same namespace and as the same release.
+ * @param installed the name of the first release, which a GitOps file may have declared
+ */
+export function upgradedPlan(plan: Plan, namespace: string, installed?: string): Plan {
+  const { setup, faults } = plan;
+  const { repo, chartVersion, setString = [], setFile = [], render, ...rest } = setup;
+  const nextRender = (faults.toManifests ?? faults.toChart) ? faults.toRender : render;
+  const { toSet = [] } = faults;
+  // If the set-up has both a chart and manifests, keep whichever the upgrade does not replace.
+  const hasBoth = setup.chart !== null && setup.manifests !== null;
+  const chart =
+    hasBoth || faults.toManifests === undefined ? (faults.toChart ?? setup.chart) : null;
+  const version = faults.toChartVersion ?? (chart === setup.chart ? chartVersion : undefined);
+  const isInRepo =
+    repo !== undefined &&
+    (isReleaseFile(chart) ? isReleaseFile(setup.chart) : /^\w[\w.-]*(?<!\.tgz)$/.test(chart ?? ''));
+  const release =
+    installed ?? setup.releaseName ?? (setup.chart === null ? null : releaseName(setup.chart));
+  return {
+    ...plan,
+    provider: { ...plan.provider, namespace },
+    setup: {
+      ...rest,
+      ...faults.toLogin,
+      ...(nextRender && { render: nextRender }),
+      manifests: faults.toManifests ?? (hasBoth || chart === null ? setup.manifests : null),
+      ...(faults.toSteps && { steps: faults.toSteps }),
+      chart,
+      ...(isInRepo && { repo }),
+      ...(version !== undefined && { chartVersion: version }),
+      values: faults.toValues ?? setup.values,
+      set: [...(setup.set ?? []), ...toSet],
+      // Helm reads these after --set, so they would win.
+      setString: withoutReplaced(setString, toSet),
+      setFile: withoutReplaced(setFile, toSet),
+      ...(release !== null && { releaseName: release }),
+    },
+  };
+}
+
+/** Throws the error again, and says in a UsageError that it is about the new set-up. */
+export function blameNextSetup(error: unknown): never {
+  if (error instanceof UsageError) error.message += ' (in the set-up to upgrade to)';
+  throw error;
+}
 
 type Previous = NonNullable<Surroundings['previous']>;
 

@@ -12,7 +12,7 @@ import { checkPlan } from '../../../src/run/check-plan.ts';
 import { forReplay, replayRemarks } from '../../../src/run/evidence/conditions.ts';
 import { upgradeFromBase } from '../../../src/run/upgrade-from-base.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
-import { scriptsOf } from '../../../src/source/render/watched-files.ts';
+import { scriptsOf } from '../../../src/source/render/command.ts';
 import { openWorkspace } from '../../support/run-tool.ts';
 import { commitAsMain } from '../../support/tutorial.ts';
 

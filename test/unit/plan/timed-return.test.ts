@@ -6,7 +6,7 @@ import { resolvePlan } from '../../../src/plan/resolve.ts';
 import {
   refuseUnsupportedFault,
   withoutUnsupportedHolds,
-} from '../../../src/source/target/fault-needs.ts';
+} from '../../../src/source/target/fault-fit.ts';
 import { sentinelTopology } from '../../../src/topology/replication/replication.ts';
 import { listOf } from '../topology/listed-faults.ts';
 

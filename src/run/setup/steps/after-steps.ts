@@ -3,7 +3,7 @@ import { serversIn } from '../../../source/parts/redis-service.ts';
 import type { Setup } from '../../../source/setup.ts';
 import type { Where } from '../../../source/source.ts';
 import type { PreparedStep } from '../../../source/step.ts';
-import { withoutUnsupportedHolds } from '../../../source/target/fault-needs.ts';
+import { withoutUnsupportedHolds } from '../../../source/target/fault-fit.ts';
 import type { RunContext } from '../../context.ts';
 import { SetupBroken } from '../../context.ts';
 import { prepareSetup } from '../prepare.ts';

@@ -9,7 +9,7 @@ import type { Plan } from '../../../model/plan.ts';
 import { operatorsIn, serverWorkloads } from '../../../source/parts/workloads.ts';
 import { isRedisResource } from '../../../source/select/select-redis.ts';
 import { secretUses } from '../../../source/stand-ins/secret-uses.ts';
-import type { PreparedSteps } from '../../../source/stand-ins/steps.ts';
+import type { PreparedSteps } from '../../../source/stand-ins/stand-ins.ts';
 import type { OperatorChange, PreparedStep, StepChange, StepChart } from '../../../source/step.ts';
 import { hiddenImages } from '../../../source/upgrade/image-changes.ts';
 import { isOfArgoCd } from '../../../source/upgrade/render-upgrade.ts';

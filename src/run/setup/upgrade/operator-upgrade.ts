@@ -14,11 +14,14 @@ import { prepareSteps } from '../../../source/prepare-steps.ts';
 import { declaredFacts } from '../../../source/server-facts.ts';
 import type { PreparedUpgrade, Setup } from '../../../source/setup.ts';
 import type { Where } from '../../../source/source.ts';
-import { standInFields } from '../../../source/stand-ins/stand-ins.ts';
-import { type PreparedSteps, withStepStandIns } from '../../../source/stand-ins/steps.ts';
+import {
+  type PreparedSteps,
+  standInFields,
+  withStepStandIns,
+} from '../../../source/stand-ins/stand-ins.ts';
 import type { OperatorChange } from '../../../source/step.ts';
+import { blameNextSetup, upgradedPlan } from '../../../source/upgrade/render-upgrade.ts';
 import { nameOf, objectsAfter } from '../../../source/upgrade/rollout.ts';
-import { blameNextSetup, upgradedPlan } from '../../../source/upgrade/upgraded-plan.ts';
 import { upgradedCredentials } from '../login/pending-login.ts';
 import {
   changedObjects,

@@ -14,7 +14,7 @@ import { asMap } from '../../../../src/model/json-value.ts';
 import { planFrom } from '../../../../src/source/plan-from.ts';
 import { renderChart } from '../../../../src/source/render/chart.ts';
 import { objectsOf } from '../../../../src/source/source.ts';
-import { upgradedPlan } from '../../../../src/source/upgrade/upgraded-plan.ts';
+import { upgradedPlan } from '../../../../src/source/upgrade/render-upgrade.ts';
 import { configMap, folderOf } from '../manifest-files.ts';
 
 /** Goal: charts and values mean what they mean to Helm. Method: helm itself, and servers on loopback. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { stepsOf } from '../../../../src/model/fault-step.ts';
 import type { KubeObject } from '../../../../src/model/kube/kube-object.ts';
 import type { Plan } from '../../../../src/model/plan.ts';
-import { withoutUnsupportedHolds } from '../../../../src/source/target/fault-needs.ts';
+import { withoutUnsupportedHolds } from '../../../../src/source/target/fault-fit.ts';
 import { plan } from '../../checker/script-plan.ts';
 
 const workload = (kind: string) =>

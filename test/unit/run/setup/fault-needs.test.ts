@@ -4,7 +4,7 @@ import type { Plan, TopologyName } from '../../../../src/model/plan.ts';
 import {
   refuseUnsuitableFault,
   refuseUnsupportedFault,
-} from '../../../../src/source/target/fault-needs.ts';
+} from '../../../../src/source/target/fault-fit.ts';
 
 /** A fault that does not suit the set-up is refused before anything starts. */
 const planOf = (name: FaultName, existing: boolean) =>

@@ -9,8 +9,8 @@ import { providerTraits } from '../../../../src/model/provider-traits.ts';
 import type { ImagePulls, Provider } from '../../../../src/provider/provider.ts';
 import { replacingImages } from '../../../../src/run/setup/replace-images.ts';
 import { embeddedObstacle } from '../../../../src/source/target/embedded-obstacle.ts';
-import { imageWarnings } from '../../../../src/source/target/image-warnings.ts';
-import { newImagesBetween } from '../../../../src/source/upgrade/new-images.ts';
+import { imageWarnings } from '../../../../src/source/target/warnings.ts';
+import { newImagesBetween } from '../../../../src/source/upgrade/image-changes.ts';
 import { planWith, pullSecret, workload } from './image-cases.ts';
 
 interface World {

@@ -6,8 +6,7 @@ import { readPodPatch } from '../../../../src/kube/own-pods/read-pod-patch.ts';
 import { inputLimits } from '../../../../src/model/input-limits.ts';
 import { isReleaseFile } from '../../../../src/model/release-file.ts';
 import { parsePlan } from '../../../../src/plan/parse.ts';
-import { chooseRelease } from '../../../../src/source/gitops/choose-release.ts';
-import { findReleases } from '../../../../src/source/gitops/find-releases.ts';
+import { chooseRelease, findReleases } from '../../../../src/source/gitops/find-releases.ts';
 import { outsideReference } from '../../../../src/source/render/outside-references.ts';
 import { checkoutOf, problemsOf, releaseOf } from './repository-files.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { findOnPath } from '../../../../src/platform/find-on-path.ts';
-import { chooseRelease } from '../../../../src/source/gitops/choose-release.ts';
+import { chooseRelease } from '../../../../src/source/gitops/find-releases.ts';
 import { searchIn } from '../../cli/searched-repository.ts';
 import { applier, fleet, live, release } from './fleet.ts';
 import { checkoutOf, dataObject, type Files, fluxSource } from './repository-files.ts';

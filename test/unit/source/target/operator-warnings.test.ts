@@ -7,7 +7,7 @@ import { chooseProvider } from '../../../../src/source/target/choose-provider.ts
 import {
   operatorImageWarnings,
   undefinedKindWarnings,
-} from '../../../../src/source/target/operator-warnings.ts';
+} from '../../../../src/source/target/warnings.ts';
 import { plan } from '../../checker/script-plan.ts';
 import { object } from '../../cli/searched-repository.ts';
 import { definition, operator, resource } from './operator-objects.ts';

@@ -20,7 +20,7 @@ import { workloadsBeforeFault } from '../../../../../src/run/fault/rollout/workl
 import { prepareSetup } from '../../../../../src/run/setup/prepare.ts';
 import { recoveryTimeoutMs } from '../../../../../src/run/watch/fault-timing.ts';
 import { workloadsOf } from '../../../../../src/source/parts/wanted-pods.ts';
-import { upgradedPlan } from '../../../../../src/source/upgrade/upgraded-plan.ts';
+import { upgradedPlan } from '../../../../../src/source/upgrade/render-upgrade.ts';
 import { clusterTopology } from '../../../../../src/topology/cluster/cluster.ts';
 import { sentinelTopology } from '../../../../../src/topology/replication/replication.ts';
 import { plan, victim } from '../../../checker/script-plan.ts';

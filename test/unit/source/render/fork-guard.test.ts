@@ -2,20 +2,20 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { valueArguments } from '../../../src/kube/helm/chart-values.ts';
-import { schemaFlags } from '../../../src/kube/helm/schema-references.ts';
-import { lint } from '../../../src/lint/lint.ts';
-import { writeSarif } from '../../../src/lint/sarif.ts';
-import { emptySource } from '../../../src/plan/plan-source.ts';
-import type { PlanValues } from '../../../src/plan/plan-values.ts';
-import { findOnPath } from '../../../src/platform/find-on-path.ts';
-import { commandPaths } from '../../../src/platform/own-checkout.ts';
-import { planFrom, readPlan } from '../../../src/source/plan-from.ts';
+import { valueArguments } from '../../../../src/kube/helm/chart-values.ts';
+import { schemaFlags } from '../../../../src/kube/helm/schema-references.ts';
+import { lint } from '../../../../src/lint/lint.ts';
+import { writeSarif } from '../../../../src/lint/sarif.ts';
+import { emptySource } from '../../../../src/plan/plan-source.ts';
+import type { PlanValues } from '../../../../src/plan/plan-values.ts';
+import { findOnPath } from '../../../../src/platform/find-on-path.ts';
+import { commandPaths } from '../../../../src/platform/own-checkout.ts';
+import { planFrom, readPlan } from '../../../../src/source/plan-from.ts';
 import {
   guardReferences,
   manifestReferences,
-} from '../../../src/source/render/outside-references.ts';
-import { openWorkspace } from '../../support/run-tool.ts';
+} from '../../../../src/source/render/outside-references.ts';
+import { openWorkspace } from '../../../support/run-tool.ts';
 
 /**
  * Goal: on an event with secrets, a fork gets nothing beyond its checkout, and all else works as before.
