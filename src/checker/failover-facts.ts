@@ -1,5 +1,6 @@
 /** What a run shows of its failover, for the comparison of a change with its base. */
 
+import { reportedPersistence } from '../model/directives.ts';
 import { defaultFault, type FaultTarget, upgradeFault } from '../model/fault.ts';
 import { firstAttemptOf } from '../model/fault-step.ts';
 import type { Report } from '../model/report.ts';
@@ -10,7 +11,6 @@ import { podUsedUpGrace, usedUpGrace } from './availability/graceful-stop.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from './run-index.ts';
 import { recoveryOf } from './structure/convergence.ts';
 import { hidesState } from './structure/judgement.ts';
-import { reportedPersistence } from '../model/directives.ts';
 
 /** One master that was told to stop. */
 export interface Stop {

@@ -1,11 +1,11 @@
 /** What the owner should answer before reading the patch. */
 
+import { reportedPersistence } from '../model/directives.ts';
 import { changedWorkloads } from '../patch/migration/risks.ts';
 import { likelyValue } from '../source/server/likely.ts';
 import { hasDataVolume } from '../source/server/persistence.ts';
 import type { Trial } from '../trials/trial.ts';
 import type { Patching } from './patching.ts';
-import { reportedPersistence } from '../model/directives.ts';
 
 /**
  * A server that nobody set up to keep its data may be a cache, whose cure is a line of the plan.

@@ -6,6 +6,8 @@ import { type Redundancy, redundancyBy } from '../model/redundancy.ts';
 import { singleServer } from '../source/parts/data-loss.ts';
 import { reachedBy } from '../source/parts/redis-service.ts';
 import { monitoredHosts, serviceHosts } from '../source/routes/peer-names.ts';
+import type { Management } from '../source/server/management.ts';
+import { managementIn } from '../source/server/management.ts';
 import {
   namesMaster,
   namespacesIn,
@@ -26,6 +28,7 @@ export interface Subject extends Server {
   /** The Services and disruption budgets that select its pods. */
   readonly selectedBy: KubeObject[];
   readonly namespace: Namespace;
+  readonly management: Management;
   /** The pod whose reported settings these are, if a failover can give that pod either role. */
   readonly changesRole?: string;
 }
@@ -70,6 +73,7 @@ export function subjectsOf(
     const namespace = { ...namespaceWith(own, others, text, clusterWide), servers: subjects };
     // A Job or another workload may change a setting of any server in its namespace.
     const changed = changedAtRunTime(text);
+    const managementOf = managementIn(objects, own);
     for (const server of own) {
       subjects.push({
         ...server,
@@ -82,6 +86,7 @@ export function subjectsOf(
         watched: [],
         selectedBy: [],
         namespace,
+        management: managementOf(server),
       });
     }
     linkSelectors(subjects, others);

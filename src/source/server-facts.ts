@@ -133,7 +133,7 @@ export function declaredFacts(setup: Declared): DeclaredFacts {
       .map((one) => ({ name: one.metadata.name, has: featuresOf(one) })),
     mayRepair:
       servers.length === 0 ||
-      servers.some((server) => mayRepair(server, servers)) ||
+      servers.some((server) => mayRepair(server, servers, setup.objects)) ||
       setup.objects.some(({ kind }) => kind === 'CronJob'),
     ...blockedLinks(setup),
     ...proxyFacts(setup),

@@ -156,6 +156,7 @@ const publicFiles: Readonly<Record<string, readonly string[]>> = {
     'select/supporting-workloads.ts',
     'server-facts.ts',
     'server/likely.ts',
+    'server/management.ts',
     'server/mistakes.ts',
     'server/persistence.ts',
     'server/probe-facts.ts',

@@ -1,9 +1,9 @@
 import { hasBitnamiModules, hasBundledModules } from '../../expectations/image-modules.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
+import { reportedPersistence } from '../../model/directives.ts';
 import type { ServerProfileEvent } from '../../model/event/profile.ts';
 import { formatBytes } from '../../model/size.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
-import { reportedPersistence } from '../../model/directives.ts';
 
 /** From this share of the limit on, a fork that copies every page does not fit. */
 const tightShare = 0.5;

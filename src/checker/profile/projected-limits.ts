@@ -1,11 +1,11 @@
 import { footprint } from '../../expectations/capacity.ts';
 import { advisedClaimGib, diskNeed } from '../../expectations/claim-size.ts';
+import { reportedPersistence } from '../../model/directives.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { ProbeLimit, ServerProfileEvent } from '../../model/event/profile.ts';
 import { formatBytes } from '../../model/size.ts';
 import { ofKind } from '../run-index.ts';
 import { latestProfiles, type ProjectedRun, type Projection, project } from './projection.ts';
-import { reportedPersistence } from '../../model/directives.ts';
 
 /** How a projection passes one of a server's limits, as the end of a sentence; null if it does not. */
 type Rule = (projection: Projection, server: ServerProfileEvent) => string | null;

@@ -1,3 +1,4 @@
+import { reportedPersistence } from '../../model/directives.ts';
 import {
   minDataBytes,
   type ServerProfileEvent,
@@ -7,7 +8,6 @@ import type { TypeOf } from '../../model/schema/nodes.ts';
 import type { projection } from '../../model/schema/projection.ts';
 import { formatBytes } from '../../model/size.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
-import { reportedPersistence } from '../../model/directives.ts';
 
 export type Projection = TypeOf<typeof projection>;
 export type ProjectedRun = Pick<RunIndex, 'plan' | 'events' | 'load'>;

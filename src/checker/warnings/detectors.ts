@@ -1,9 +1,9 @@
+import { reportedPersistence } from '../../model/directives.ts';
 import type { CheckId, Finding } from '../../model/verdict/finding.ts';
 import { appDisruption } from '../availability/terminations.ts';
 import { replacedOnlyCopy } from '../data/allowed-loss.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import type { Occurrence } from './warning.ts';
-import { reportedPersistence } from '../../model/directives.ts';
 
 /** Servers that are set up to keep their data, in a run that would not fail if they lost it. */
 export function persistenceWithAnyLoss(run: RunIndex): readonly Occurrence[] {

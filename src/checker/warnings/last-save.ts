@@ -1,11 +1,12 @@
 /** The warning about a Deployment's new server that starts before the old one has saved. */
+
+import { reportedPersistence } from '../../model/directives.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { waitForOldPod } from '../../remedy/storage.ts';
 import { allowsAnyLoss } from '../data/allowed-loss.ts';
 import { inWorkload } from '../fixes/advice.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 import type { Occurrence, WarningEntry } from './warning.ts';
-import { reportedPersistence } from '../../model/directives.ts';
 
 /** The run's small data set is saved before a new pod starts, so a pass says little about more data. */
 function mastersRacingLastSave(run: RunIndex, findings: readonly Finding[]): readonly Occurrence[] {

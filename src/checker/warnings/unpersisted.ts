@@ -1,6 +1,7 @@
 /** Masters that may restart without data, unless a fault has shown what that does to the replicas. */
 
 import { findFault, traitsOf } from '../../fault/catalogue.ts';
+import { reportedPersistence } from '../../model/directives.ts';
 import { defaultFault, masteredShard, masteredShards } from '../../model/fault.ts';
 import { isShipped } from '../../model/plan.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
@@ -8,7 +9,6 @@ import { losesDataOnRestart } from '../../topology/fault-list.ts';
 import { type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { faultsThatPassed } from './detectors.ts';
 import type { Occurrence } from './warning.ts';
-import { reportedPersistence } from '../../model/directives.ts';
 
 /** The flags of the fault that would show the pod's risk; null if the run had that fault. */
 function missingTest(run: RunIndex, pod: string): string | null {

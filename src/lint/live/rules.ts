@@ -3,6 +3,7 @@
 import { differences } from '../../checker/profile/replica-differences.ts';
 import { driftOf } from '../../live/drift.ts';
 import type { DataState, LiveClient, LiveRedis, LiveServer } from '../../live/reading.ts';
+import { reportedPersistence } from '../../model/directives.ts';
 import { formatBytes } from '../../model/size.ts';
 import { firstFew } from '../../model/text/quantity.ts';
 import { persistenceFailures } from '../../redis/persistence-failures.ts';
@@ -22,7 +23,6 @@ import {
   topologyIn,
 } from './state.ts';
 import { violationRules } from './violation-rules.ts';
-import { reportedPersistence } from '../../model/directives.ts';
 
 /** A fork copies the pages that change, and a full resynchronisation adds the replicas' buffers. */
 const maxShareOfLimit = { forks: 2 / 3, otherwise: 0.9 };

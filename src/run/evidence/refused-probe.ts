@@ -38,7 +38,7 @@ export function refusedProbe(
   );
   if (
     !server ||
-    mayRepair(server, all) ||
+    mayRepair(server, all, setup.objects) ||
     [...exporterPorts([server.workload]).values()].includes(port)
   )
     return null;

@@ -3,6 +3,7 @@ import { operatorOwner } from '../../kube/owned-workloads.ts';
 import { indexOf } from '../../kube/resolved/objects.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { administration, hostsOf, supportingWorkloads } from '../select/supporting-workloads.ts';
+import type { Server } from './server.ts';
 import { hasWord, podTexts } from './texts.ts';
 
 export const repairCommands = {
@@ -19,8 +20,12 @@ export interface Management {
   maySend(command: keyof typeof repairCommands): boolean;
 }
 
-/** Returns a look-up that reads nothing until it is asked. `ownScript` is what the server's pod runs. */
-export function managementIn(objects: readonly KubeObject[], servers: readonly KubeObject[]) {
+/** Returns a look-up that reads nothing until it is asked. */
+export function managementIn(
+  objects: readonly KubeObject[],
+  all: readonly Server[],
+): (server: Server) => Management {
+  const servers = all.map(({ workload }) => workload);
   const textsOf = (workload: KubeObject) => podTexts(indexOf(objects), workload);
   const names = (sender: KubeObject, some: readonly KubeObject[]) =>
     hostsOf(indexOf(objects), some).some((host) => hasWord(textsOf(sender).configuration, host));
@@ -38,11 +43,11 @@ export function managementIn(objects: readonly KubeObject[], servers: readonly K
       one === workload || names(one, [workload]) || !(servers.includes(one) || names(one, servers));
     return senders.filter((one) => indexOf(objects).areNear(one, workload) && isFor(one));
   };
-  return (workload: KubeObject, ownScript: string): Management => ({
+  return ({ workload, inPod }) => ({
     managers: () => sendersTo(workload, administration).filter((one) => !servers.includes(one)),
     maySend: (command) =>
       operatorOwner(workload) !== undefined ||
-      repairCommands[command].test(ownScript) ||
+      repairCommands[command].test(inPod.text) ||
       sendersTo(workload, repairCommands[command]).length > 0,
   });
 }

@@ -1,7 +1,10 @@
 /** Whether a server's pod or its managers may change it, once its start has ended. */
+
 import { keepsRunning } from '../../kube/resolved/containers.ts';
 import type { Container } from '../../kube/resolved/pod.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { parseShell, type ShellCommand, substitutionsIn } from '../../model/text/shell.ts';
+import { managementIn } from './management.ts';
 import { launchesIn } from './recognise.ts';
 import type { Server } from './server.ts';
 import { exporterPorts } from './signs.ts';
@@ -9,7 +12,11 @@ import { commandOf } from './texts.ts';
 import { baseName, fileAt, type Step, shells, type Trace, traceHandler } from './trace.ts';
 
 /** True unless the manifests show the opposite. `all` has the other servers of the pod. */
-export function mayRepair(server: Server, all: readonly Server[]): boolean {
+export function mayRepair(
+  server: Server,
+  all: readonly Server[],
+  objects: readonly KubeObject[],
+): boolean {
   const { workload, containers, start } = server;
   const exporters = exporterPorts([workload]);
   const isPassive = (container: Container) =>
@@ -20,7 +27,7 @@ export function mayRepair(server: Server, all: readonly Server[]): boolean {
   return (
     !onlyReads(server.container, start, lateSteps(start), readingQueries) ||
     containers.filter(keepsRunning).some((one) => !isPassive(one) || hasActiveHandler(one)) ||
-    server.management.managers().length > 0
+    managementIn(objects, all)(server).managers().length > 0
   );
 }
 

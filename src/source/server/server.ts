@@ -8,7 +8,6 @@ import { asMap, valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { replicasOf } from '../../model/kube/workload.ts';
 import { type Login, loginOf } from './login.ts';
-import { type Management, managementIn } from './management.ts';
 import {
   launchesIn,
   type Recognised,
@@ -49,11 +48,7 @@ export interface Server {
   setting(name: string): Setting;
   /** Asks `setting`, so a copy with the settings of a running server has that server's login. */
   login(this: Server): Login;
-  readonly management: Management;
 }
-
-/** What a server's own pod tells. */
-type OwnModel = Omit<Server, 'management'>;
 
 const serverKinds = [
   'StatefulSet',
@@ -102,7 +97,7 @@ export function serversOf(
   const hasData = ({ found }: (typeof pods)[number]) => found.some(({ kind }) => kind === 'data');
   // Next to a named server, a pod that only has its port is a proxy.
   const isAnyNamed = kept.some(hasData);
-  const models = kept.flatMap((pod) => {
+  return kept.flatMap((pod) => {
     const { workload, containers, ports, starts, found } = pod;
     const named = modelsOf(workload, starts, found);
     const others = containers.filter(
@@ -113,13 +108,6 @@ export function serversOf(
     if (name === undefined || hasData(pod)) return named;
     return [...knownIn(workload, starts, { name, kind: 'data' }), ...named];
   });
-  return withManagement(objects, models);
-}
-
-function withManagement(objects: readonly KubeObject[], models: readonly OwnModel[]): Server[] {
-  const workloads = models.map(({ workload }) => workload);
-  const managementOf = managementIn(objects, workloads);
-  return models.map((one) => ({ ...one, management: managementOf(one.workload, one.inPod.text) }));
 }
 
 /** Whether a server's image runs a script that the manifests lack, with no sign of a client. */
@@ -144,15 +132,10 @@ export function serverIn(
   containers: readonly Container[],
   known: Known,
 ): Server | null {
-  const models = knownIn(workload, startsOf(containers, known.name), known);
-  return withManagement([workload], models)[0] ?? null;
+  return knownIn(workload, startsOf(containers, known.name), known)[0] ?? null;
 }
 
-function knownIn(
-  workload: KubeObject,
-  starts: readonly Start[],
-  { name, kind }: Known,
-): OwnModel[] {
+function knownIn(workload: KubeObject, starts: readonly Start[], { name, kind }: Known): Server[] {
   const found = starts.flatMap((one) => (one.container.name === name ? { ...one, kind } : []));
   return modelsOf(workload, starts, found);
 }
@@ -180,7 +163,7 @@ function modelsOf(
   workload: KubeObject,
   starts: readonly Start[],
   found: readonly Recognised[],
-): OwnModel[] {
+): Server[] {
   if (found.length === 0) return [];
   const containers = starts.map(({ container }) => container);
   const hooks = containers.flatMap((container) =>

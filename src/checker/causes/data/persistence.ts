@@ -1,4 +1,5 @@
 import { isAbrupt, traitsOf } from '../../../fault/catalogue.ts';
+import { reportedPersistence } from '../../../model/directives.ts';
 import type { DurabilityEvent } from '../../../model/event/disk.ts';
 import { masteredShard } from '../../../model/fault.ts';
 import { restartedContainer } from '../../../model/kube/pod.ts';
@@ -10,7 +11,6 @@ import { type Advice, atSetting, inScript, inWorkload } from '../../fixes/advice
 import { persist } from '../../fixes/shared-advice.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../../run-index.ts';
 import { wasStopped } from '../../structure/pod-trouble.ts';
-import { reportedPersistence } from '../../../model/directives.ts';
 
 /** What the masters that a fault hit reported before it. Null in a field: unknown, or they differ. */
 export interface VictimDisk {
