@@ -79,7 +79,7 @@ export type ChangeResult = {
   readonly isCompared: boolean;
   /** The plan's `setup.assumes`. */
   readonly assumes?: ReadonlyArray<string> | undefined;
-  /** The changed files that `setup.render` watches or starts, on either side. */
+  /** The changed files that `setup.render` watches or starts, or that a run does not apply. */
   readonly watchedChanges?: ReadonlyArray<string> | undefined;
   readonly upgradeVerdict: "error" | "fail" | "inconclusive" | "pass" | "skipped";
   readonly differences: ReadonlyArray<{
@@ -1803,11 +1803,14 @@ export type Report = {
       readonly assumes?: ReadonlyArray<string> | undefined;
       readonly chart: null | string;
       readonly values: ReadonlyArray<string>;
+      readonly site?: string | undefined;
       readonly runHelmfile?: boolean | undefined;
       readonly helmfileEnvironment?: string | undefined;
       readonly onlyRedis?: boolean | undefined;
       readonly dropFields?: ReadonlyArray<string> | undefined;
       readonly include?: ReadonlyArray<string> | undefined;
+      readonly exclude?: ReadonlyArray<string> | undefined;
+      readonly mayLackExcluded?: boolean | undefined;
       readonly images: ReadonlyArray<{
         readonly from: string;
         readonly to: string;
