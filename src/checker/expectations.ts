@@ -13,13 +13,23 @@ export function applies(check: CheckId, fault: RecordedFault): boolean {
   return !checkTraits[check].suspendedBy.includes(of);
 }
 
-/** Whether the plan claims that the set-up survives this fault. */
+/** Whether the plan claims that the set-up survives this fault, or at least passes `check` in it. */
 export function isClaimed(
   fault: RecordedFault | FaultName,
   claims: readonly FaultClass[],
+  check?: CheckId,
 ): boolean {
+  if (check !== undefined && isBesideElection(check, fault)) return false;
   return traitsOf(fault).isDrill ?? claims.includes(traitsOf(fault).class);
 }
+
+/** Whether the fault only forced an election, and is not there to decide this check. */
+function isBesideElection(check: CheckId, fault: RecordedFault | FaultName): boolean {
+  const decided = typeof fault === 'string' ? undefined : fault.traits?.decidesOnly;
+  return decided?.every((one) => one !== check) === true && !ofRedisData.includes(check);
+}
+
+const ofRedisData: readonly CheckId[] = ['counter-continuity', 'linearizable', 'data-kept'];
 
 /**
  * Marks failures that the plan does not claim to survive: they are reported as expected and do not
@@ -35,10 +45,13 @@ export function withClaims(
   if (finding.verdict === 'pass' || !checkTraits[finding.id].excusedByClaims) return finding;
   // No fault explains what was broken before it.
   if (finding.symptoms?.some((one) => 'beforeFault' in one && one.beforeFault)) return finding;
+  // The forced election is too short to show how an application recovers.
+  if (finding.verdict === 'inconclusive' && finding.faultId && isBesideElection(finding.id, fault))
+    return { ...finding, expectedRed: true };
   const isUnanswered = finding.unanswered && finding.contradiction !== 'sure';
   const isExcused = clears('claim', isUnanswered ? 'unanswered' : reasonOf(finding), {
     faultClass: traitsOf(fault).class,
-    claims: isClaimed(fault, claims) ? [traitsOf(fault).class] : [],
+    claims: isClaimed(fault, claims, finding.id) ? [traitsOf(fault).class] : [],
     isByDesign: isByDesign(finding.id, fault),
   });
   if (!isExcused) return finding;
@@ -49,7 +62,7 @@ export function withClaims(
 
 /** Whether the fault itself makes this check fail, so that its result decides nothing. */
 export function isByDesign(check: CheckId, fault: RecordedFault | FaultName): boolean {
-  return traitsOf(fault).byDesign?.includes(check) ?? false;
+  return traitsOf(fault).byDesign?.includes(check) || isBesideElection(check, fault);
 }
 
 /**

@@ -19,7 +19,7 @@ import { notInjectedFindings } from './guards/landed.ts';
 import { loadWithoutFault } from './guards/load.ts';
 import type { Analysis, LoadResult } from './load-analysis.ts';
 import { phaseUs } from './phases.ts';
-import { type ClientEvidence, isExisting, type RunIndex } from './run-index.ts';
+import { type ClientEvidence, isExisting, ofKind, type RunIndex } from './run-index.ts';
 import { assertOnlyFindings } from './structure/assert-only.ts';
 import { authFinding } from './structure/auth.ts';
 import { eligibleFinding } from './structure/eligible.ts';
@@ -89,7 +89,7 @@ const families: Readonly<Record<string, CheckFamily>> = {
   },
   eligible: {
     live: false,
-    wasReached: wasOnlyObserved,
+    wasReached: (run) => wasOnlyObserved(run) || ofKind(run.events, 'election-due').length > 0,
     check: ({ run }) => eligibleFinding(run),
   },
   data: { live: false, wasReached: hasInjected, check: ({ dataFindings }) => dataFindings },

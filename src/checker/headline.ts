@@ -43,6 +43,8 @@ function wordsFor(symptom: Symptom, run: RunIndex, { id, faultId, cause }: Findi
       return cause?.id === 'no-replicas' ? 'A master had no replica' : 'A replica was not in sync';
     case 'replicas-barred':
       return `No replica of a master could be promoted: each has ${symptom.setting}`;
+    case 'too-few-votes':
+      return "Too few Sentinels would outlive the master's pod to elect a new master";
     case 'too-few-servers':
       return 'There were too few servers for a cluster';
     case 'sentinels-unformed':

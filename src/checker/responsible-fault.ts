@@ -17,7 +17,10 @@ export function responsibleFault(
 ): (finding: Finding) => FaultAccount | undefined {
   const { claims } = run.plan.faults;
   const mustHold = ({ fault }: FaultAccount) => isClaimed(fault, claims);
-  const last = perFault.at(-1);
+  // A forced election that has left no damage must not excuse what an earlier fault did.
+  const last = perFault.findLast(
+    ({ fault, recovery }) => !fault.traits?.decidesOnly || recovery.recoveredUs === null,
+  );
   const lossy = perFault.filter(({ fault }) => rollbacks.has(fault));
   const blamed = lossy.find(mustHold) ?? lossy.at(-1) ?? last;
   const claimed = perFault.find(mustHold) ?? last;

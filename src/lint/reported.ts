@@ -15,6 +15,7 @@ import type { Setting } from '../source/server/settings.ts';
 import { serverRules } from './catalogue.ts';
 import { fixWriter } from './own-fix.ts';
 import { originOf } from './rule.ts';
+import { severityFor } from './severity.ts';
 import { type Subject, subjectsOf } from './subject.ts';
 
 /** CONFIG GET cannot tell these defaults from the same values set on purpose. */
@@ -53,9 +54,13 @@ export function lintSettings(
       const { id, of, check } = rule;
       const applies = of === 'both' || of === declared.kind;
       if (!(isOwned || isRunRule(id)) || !applies || rule.isAdvisory) return [];
-      // The servers confirm what lint only infers.
+      // The servers confirm what lint only infers, and a run repeats every error that they confirm.
       const isLinted =
-        !isOwned && isSettingRule(id) && !declared.settings.isInferred && check(declared) !== null;
+        !isOwned &&
+        isSettingRule(id) &&
+        !declared.settings.isInferred &&
+        check(declared) !== null &&
+        severityFor(rule.severity, declared) !== 'error';
       if (isLinted && !alsoLinted.includes(id)) return [];
       // The reported roles say nothing of how a server starts, so they may only disprove these.
       if ((isRaceRule(id) || !isRunRule(id)) && check(declared) === null) return [];

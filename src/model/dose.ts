@@ -56,6 +56,11 @@ export interface DoseTraits {
    * The fault may block the Sentinels in its victims' pods, so their TILT is not the host's doing.
    */
   readonly blocksSentinels?: true;
+  /**
+   * The run added the fault to see an election. It decides these checks and lost data, and for the
+   * others it counts as a fault that the plan does not claim to survive.
+   */
+  readonly decidesOnly?: readonly ('promotion' | 'outage-within-budget')[];
   /** The fault belongs to a joint group (fault/together.ts), whose class is `majority`. */
   readonly joint?: true;
 }

@@ -46,6 +46,17 @@ export const sentinelStep: FaultStep = {
 /** What ends the default faults. The plan's hold, grace period and target are for its deletions. */
 export const crashStep: FaultStep = { ...sentinelStep, fault: 'process-kill', crash: true };
 
+/** Follows default faults that have shown no election, because a hook handed over or the master was back. */
+export const electionStep: FaultStep = {
+  ...sentinelStep,
+  fault: 'blackhole',
+  awayMs: 5000,
+  forcesElection: true,
+};
+
+/** That fault is healed this long after the promotion at the latest, ms. */
+export const healAfterElectionMs = 15_000;
+
 /** Deletes the master before a rollout, until the pod that goes first has that role. */
 export const moveStep: FaultStep = { ...sentinelStep, fault: defaultFault, awayMs: 0 };
 

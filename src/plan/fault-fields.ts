@@ -13,7 +13,7 @@ import { chartReach, imageReach } from './reach.ts';
 
 /** The settings of a step that differ from their defaults. */
 function givenOf(step: FaultStep): StepValues {
-  const { target: aim, awayMs, graceSeconds, byDefault: _, ...always } = step;
+  const { target: aim, awayMs, graceSeconds, byDefault: _, forcesElection: __, ...always } = step;
   return {
     ...always,
     ...(aim === null ? {} : { target: aim }),

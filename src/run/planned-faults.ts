@@ -1,8 +1,9 @@
 /** The run's list of faults in words, as far as the files decide it. */
 
+import { mayForceElection } from '../model/default-faults.ts';
 import { formatMs } from '../model/duration.ts';
 import { defaultFault } from '../model/fault.ts';
-import { type FaultStep, sentinelStep } from '../model/fault-step.ts';
+import { electionStep, type FaultStep, sentinelStep } from '../model/fault-step.ts';
 import { markedPart, serversIn } from '../source/parts/redis-service.ts';
 import { withoutUnsupportedHolds } from '../source/target/fault-fit.ts';
 import { topologyOf } from '../topology/catalogue.ts';
@@ -28,6 +29,8 @@ export function plannedFaultLines({ plan: given, setup: { objects } }: CheckedPl
       const isOpen = step.byDefault && step.fault === sentinelStep.fault && !hasLoneSentinel;
       return `${stepText(step)}${isOpen ? ', if a Sentinel has a pod of its own' : ''}`;
     });
+    if (mayForceElection(plan) && topology.timing(topology.defaults).promotion !== null)
+      lines.push(`${electionStep.fault}, if no earlier fault has needed an election`);
     if (minutes !== null) return [...lines, `repeated for ${formatMs(minutes * 60_000)}`];
     return repetitions > 1 ? [...lines, `${repetitions} times in all`] : lines;
   };

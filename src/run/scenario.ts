@@ -24,6 +24,7 @@ import { campaign } from './fault/campaign.ts';
 import { runDrillJob } from './fault/drill-job.ts';
 import { restartRestored } from './fault/drill-restart.ts';
 import { followFault } from './fault/follow-fault.ts';
+import { addElection, recordElectionDue } from './fault/force-election.ts';
 import { aimFault } from './fault/inject/inject.ts';
 import { refuseDataLoss } from './fault/inject/only-copy.ts';
 import { beginsJointGroup, followJointGroup } from './fault/joint-group.ts';
@@ -217,6 +218,7 @@ async function injectFaults(
   };
   const pods = loneSentinels(context.recorder.world).map(({ pod }) => pod);
   if (pods.length > 0) context.recorder.record({ kind: 'sentinel-pods', pods });
+  recordElectionDue(context);
   using _announcing = announceFaults(context);
   await campaign(context, {
     failover: inject,
@@ -224,6 +226,7 @@ async function injectFaults(
     hasFailed: () => hasFailedSoFar(context),
     afterFault: (violation) =>
       repeatMissedReturn(context, { obstacle: obstacleOf(violation), failover: inject }),
+    extend: () => addElection(context),
     afterPlanned: (violation) =>
       repeatUndecided(context, {
         undecided: () => undecidedSoFar(context),

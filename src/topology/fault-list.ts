@@ -9,6 +9,7 @@ import type { RunEvent } from '../model/event.ts';
 import { defaultFault } from '../model/fault.ts';
 import {
   crashStep,
+  electionStep,
   type FaultList,
   type FaultStep,
   faultId,
@@ -27,6 +28,8 @@ export interface ListFacts {
   readonly mayForget: boolean;
   /** Left out by versions that deleted no Sentinel by default. */
   readonly hasSentinelPods?: boolean;
+  /** Whether the other default faults have ended without an election. */
+  readonly forcesElection?: boolean;
 }
 
 /** Whether a plain delete may bring the server back without all of its data; by its pod's uid. */
@@ -52,10 +55,11 @@ export function listFacts(topology: ListFacts['topology'], events: readonly RunE
     topology,
     mayForget: isRecorded && losesDataOnRestart(events, faultId(1)),
     hasSentinelPods: events.some(({ kind }) => kind === 'sentinel-pods'),
+    forcesElection: events.some(({ kind }) => kind === 'election-forced'),
   };
 }
 
-/** The list of a run. It is final from the first fault on, whose snapshot gives the last fact. */
+/** The list of a run. From the first fault on, it can only gain the forced election. */
 export function faultListOf(
   plan: Plan,
   topology: ListFacts['topology'],
@@ -82,7 +86,7 @@ export function expandFaults(plan: Plan, facts: ListFacts): FaultList {
   const crash = asksForCrash(faults) && !isUsersCluster(provider.name) ? [crashStep] : [];
   const sentinel = facts.hasSentinelPods && mayDeleteSentinel(plan) ? [sentinelStep] : [];
   const round = written.flatMap((step) => defaultRound(step, plan, facts));
-  const steps = [...round, ...sentinel, ...crash];
+  const steps = [...round, ...sentinel, ...crash, ...(facts.forcesElection ? [electionStep] : [])];
   return { steps: steps.map((step) => ({ ...step, byDefault: true })), repetitions: 1, minutes };
 }
 

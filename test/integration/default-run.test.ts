@@ -67,7 +67,7 @@ describe('the default run, of the bundle without node_modules', () => {
   });
 
   test('lists every check of the topology with expected, observed and evidence', () => {
-    const ofCluster = checkIds.slice(0, checkIds.indexOf('auth-enforced'));
+    const ofCluster = [...checkIds.slice(0, checkIds.indexOf('auth-enforced')), 'replica-eligible'];
     expect([...new Set(stored.report.checks.map(({ id }) => id))]).toEqual(ofCluster);
     for (const check of stored.report.checks) {
       expect(check.verdict, check.id).toBe('pass');

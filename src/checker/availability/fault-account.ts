@@ -29,6 +29,7 @@ import { doseFigures } from './dose-figures.ts';
 import { ownRestart } from './full-disk.ts';
 import { missedHandover } from './graceful-stop.ts';
 import { masterReturn, wasRaceSeen } from './master-return.ts';
+import { withBudgetFor } from './outage/budget.ts';
 import { withOpenEnd } from './outage/open-end.ts';
 import { outageFinding } from './outage/outage.ts';
 import { withPersistentErrors } from './outage/persistent-errors.ts';
@@ -92,9 +93,10 @@ function lastTakingWrites(victims: readonly Victim[]): number | null {
 
 /** `outage-within-budget` for the run's load; null where it does not apply. */
 export function faultOutage(
-  run: RunIndex,
+  whole: RunIndex,
   { fault, recovery, victims }: Omit<FaultAccount, 'findings'>,
 ): Finding | null {
+  const run = withBudgetFor(whole, fault);
   const budgeted =
     run.plan.assert.outageBudgetMs !== null || applies('outage-within-budget', fault);
   const isJoint = fault.traits?.joint;

@@ -1,6 +1,7 @@
 import { tiltsOf } from '../../expectations/host-stall.ts';
 import { tiltAfterHealingMs } from '../../expectations/tilt-allowance.ts';
 import { promotionAfter, traitsOf } from '../../fault/catalogue.ts';
+import { mayForceElection } from '../../model/default-faults.ts';
 import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import type { FaultTarget, Prediction } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
@@ -84,6 +85,10 @@ function detectionHint({ faults }: RunIndex): string {
     : '; --fault process-pause tests a master that stops answering without one';
 }
 
+function hasOwnElection({ plan, events }: RunIndex): boolean {
+  return mayForceElection(plan) && ofKind(events, 'election-due').length > 0;
+}
+
 /** The result of a planned handover. The predicted promotion time applies only to unplanned failures. */
 function handoverResult(
   run: RunIndex,
@@ -95,7 +100,10 @@ function handoverResult(
     verdict: 'pass',
     expected: `a replica has taken over from ${pod}`,
     observed: `planned handover: promoted ${afterMs < 0 ? whenText(afterMs, 'the exit') : 'as the master exited'}`,
-    note: `a planned handover leaves failure detection untested${detectionHint(run)}`,
+    // A later default fault shows the election.
+    ...(!hasOwnElection(run) && {
+      note: `a planned handover leaves failure detection untested${detectionHint(run)}`,
+    }),
   };
 }
 

@@ -4,7 +4,7 @@ import { masteredShard, masteredShards } from '../../model/fault.ts';
 import { majorityOf, votesNeeded } from '../../model/server-facts.ts';
 import type { SentinelMaster } from '../../model/view.ts';
 import { barredMasters, type Candidates } from '../../redis/promotion-bars.ts';
-import { answersIn, podUidOf } from '../../topology/state.ts';
+import { answersIn, podUidOf, type WorldState } from '../../topology/state.ts';
 import type { IndexedFault } from '../run-index.ts';
 
 type FaultState = Pick<IndexedFault, 'name' | 'targets' | 'before'>;
@@ -44,10 +44,22 @@ export function tooFewVotes({ name, targets, before }: FaultState): string | nul
   // A killed process leaves the others in its pod.
   const isPodGone = silencesPod || (ends !== 'never' && losses !== 'sudden-death');
   const gone = new Set(isPodGone ? targets.map(({ uid }) => podUidOf(uid)) : []);
-  const all = [...before.sentinels.values()].filter(({ sentinel }) => sentinel?.masters.length);
-  const left = all.filter(({ uid }) => !gone.has(podUidOf(uid)));
+  const lacking = votesLackingWithout(before, gone, masteredShards(targets));
+  const hasLostVoters = votersIn(before).some(({ uid }) => gone.has(podUidOf(uid)));
+  return lacking && hasLostVoters
+    ? `${lacking}; the others were in the pods that the fault hit`
+    : lacking;
+}
+
+/** The same for these masters, by their names, when the pods with these uids are gone. */
+export function votesLackingWithout(
+  before: WorldState,
+  gone: ReadonlySet<string>,
+  shards: readonly string[],
+): string | null {
+  const left = votersIn(before).filter(({ uid }) => !gone.has(podUidOf(uid)));
   const masters = left.flatMap(({ sentinel }) => sentinel?.masters ?? []);
-  const lost = masteredShards(targets)
+  const lost = shards
     .flatMap((shard) => easiestElection(masters.filter((master) => master.name === shard)) ?? [])
     .find(({ votes }) => left.length < votes);
   if (lost === undefined) return null;
@@ -56,8 +68,11 @@ export function tooFewVotes({ name, targets, before }: FaultState): string | nul
     majority >= quorum
       ? `${majority} votes, the majority of the ${listed} that they list`
       : `${quorum} votes, which is their quorum`;
-  const others = left.length < all.length ? '; the others were in the pods that the fault hit' : '';
-  return `An election needs ${needed}, and ${left.length} could vote${others}`;
+  return `An election needs ${needed}, and ${left.length} could vote`;
+}
+
+function votersIn({ sentinels }: WorldState) {
+  return [...sentinels.values()].filter(({ sentinel }) => sentinel?.masters.length);
 }
 
 /** Of several Sentinels' views of one master, the one that needs the fewest votes. */

@@ -146,7 +146,15 @@ export function judgeClient(reference: Reference, evidence: ClientEvidence): Jud
   };
   const faultOf = responsibleFault(run, reference.perFault, analysis.rollbacks);
   const { name: planned, claims } = run.plan.faults;
-  const claimed = parts.map((part) => withClaims(part, faultOf(part)?.fault ?? planned, claims));
+  const claimed = parts.map((part) => {
+    const fault = faultOf(part)?.fault;
+    // A forced election decides only the built-in load's outage.
+    const own = fault?.traits?.decidesOnly && {
+      ...fault,
+      traits: { ...fault.traits, decidesOnly: [] },
+    };
+    return withClaims(part, own ?? fault ?? planned, claims);
+  });
   return {
     result,
     finding: informational ? null : findingOf(run, result, unjudged ? [] : claimed),

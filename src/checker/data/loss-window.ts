@@ -103,7 +103,9 @@ export function lossWindow(
   { target, moments }: { readonly target: FaultTarget; readonly moments: Moments },
 ): LossWindow | null {
   const { injectedUs } = fault;
-  if (run.plan.assert.loss === 'strict' || injectedUs === null) return null;
+  // The plan has not asked for the fault that forces an election.
+  const isStrict = run.plan.assert.loss === 'strict' && !fault.traits?.decidesOnly;
+  if (isStrict || injectedUs === null) return null;
   if (target.role !== 'master') return null;
   const window = (
     fromUs: number,

@@ -114,7 +114,7 @@ function scrapesAfter(
     .filter((scrape) => exporters.has(nameOf(scrape)))
     .flatMap((scrape) => {
       const role = fault.after.views.get(scrape.uid)?.server?.replication.role;
-      const claimed = isClaimed(fault, run.plan.faults.claims);
+      const claimed = isClaimed(fault, run.plan.faults.claims, 'metrics');
       return role === undefined
         ? []
         : [

@@ -26,7 +26,7 @@ function droppedDefaults({
   const holdsOf = (faults: FaultPlan): readonly Deletion[] => {
     const list = expandFaults(
       { ...plan, faults: { ...faults, crash: false } },
-      { ...listFacts(topology, events), hasSentinelPods: false },
+      { ...listFacts(topology, events), hasSentinelPods: false, forcesElection: false },
     );
     return Array.from({ length: leastFaults(list) }, (_, at) => stepOfNumber(list, at + 1)).map(
       (step) => (isAimed(step) ? 'aimed' : step.hold),

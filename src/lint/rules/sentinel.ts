@@ -1,13 +1,22 @@
+import { valueAt } from '../../model/json-value.ts';
 import { majorityOf, writeFenceCost } from '../../model/server-facts.ts';
 import * as remedies from '../../remedy/remedies.ts';
 import { asksPeers, needsEverySentinel, writeFenceOffBy } from '../../source/server/mistakes.ts';
 import { secondStart } from '../../source/server/second-start.ts';
 import { isDefault, type LintRule, originOf, wordsOf } from '../rule.ts';
 import { whenBesideServer, whenMasterReturnsEmpty, whenQuorumIsLost } from '../severity.ts';
-import { redundancyOf } from '../subject.ts';
+import { redundancyOf, type Subject } from '../subject.ts';
 
 /** Sentinel's own default. */
 const slowDetectionMs = 30_000;
+
+/** A hook may hand over in a deletion, and a silent master needs an election all the same. */
+function electingFault({ watched }: Subject): string {
+  const hasHook = watched
+    .flatMap(({ containers }) => containers)
+    .some(({ spec }) => valueAt(spec, ['lifecycle', 'preStop']));
+  return `--fault ${hasHook ? 'blackhole' : 'master-delete'}`;
+}
 
 export const sentinelRules: readonly LintRule[] = [
   {
@@ -48,6 +57,7 @@ export const sentinelRules: readonly LintRule[] = [
           needed > majority
             ? originOf(server, 'sentinel monitor')
             : { object: server.workload, path: ['spec', 'replicas'] },
+        confirm: electingFault(server),
         message: `a failover needs ${needed} of ${pods} Sentinels, so there is none while one of their pods is down`,
       };
     },
@@ -96,6 +106,7 @@ export const sentinelRules: readonly LintRule[] = [
       if (!(ms >= slowDetectionMs)) return null;
       return {
         origin: originOf(server, isUnset ? 'sentinel monitor' : name),
+        confirm: `${electingFault(server)} --outage-budget 15s`,
         message: `when the master fails, writes stop for at least ${ms / 1000} s${isUnset ? ", Sentinel's default" : ''}`,
       };
     },

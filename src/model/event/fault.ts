@@ -17,6 +17,8 @@ export type AroundFaultEvent =
   | RolloutProgressEvent
   | FaultEvent
   | SentinelPodsEvent
+  | ElectionDueEvent
+  | ElectionForcedEvent
   | MasterElsewhereEvent
   | NotInjectedEvent
   | DoseEvent
@@ -59,6 +61,16 @@ export interface FaultEvent {
 interface SentinelPodsEvent {
   readonly kind: 'sentinel-pods';
   readonly pods: readonly string[];
+}
+
+/** Before the first default fault, where Sentinels or a cluster should elect. */
+interface ElectionDueEvent {
+  readonly kind: 'election-due';
+}
+
+/** After the last default fault, if none has shown an election. */
+interface ElectionForcedEvent {
+  readonly kind: 'election-forced';
 }
 
 /** A rollout is about to begin, and the pod that goes first is not the master. */

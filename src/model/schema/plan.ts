@@ -130,6 +130,9 @@ const step = object('One fault of several', {
   crash: optional(
     flag('Whether it counts as a crash, after which a lone server may return to its last snapshot'),
   ),
+  forcesElection: optional(
+    flag('True when it decides only the promotion, the built-in load’s outage and lost data'),
+  ),
   byDefault: optional(
     flag('True when the run chose it, and so may adapt its hold or leave it out after a failure'),
   ),

@@ -305,9 +305,9 @@ const entries = {
   },
   'replica-eligible': {
     passesWhen: 'each master with replicas has one that its settings allow to be promoted',
-    failure: 'Settings barred every replica of a master from promotion',
+    failure: 'The settings allow no replica of a master to be promoted',
     breaks: 'precondition',
-    appliesTo: 'with `--assert-only`, under Sentinels or in a cluster',
+    appliesTo: 'with the default faults or `--assert-only`, under Sentinels or in a cluster',
     passNeeds: 'nothing', // a pass names an eligible replica of each master
     canFail: true,
     aboutData: null,

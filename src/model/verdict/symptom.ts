@@ -22,6 +22,8 @@ export type StartSymptom =
       readonly kind: 'replicas-barred';
       readonly setting: 'replica-priority 0' | 'cluster-replica-no-failover yes';
     }
+  /** The Sentinels outside the master's pod are too few for an election. */
+  | { readonly kind: 'too-few-votes' }
   | { readonly kind: 'too-few-servers' }
   | { readonly kind: 'sentinels-unformed' }
   /** A command that every client needs does not exist. */

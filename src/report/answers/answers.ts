@@ -1,8 +1,8 @@
 import { findFault, traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { FaultRecord } from '../../model/fault.ts';
-import { masteredShard, silentFromMs, upgradeFault } from '../../model/fault.ts';
-import { stepsOf } from '../../model/fault-step.ts';
+import { defaultFault, masteredShard, silentFromMs, upgradeFault } from '../../model/fault.ts';
+import { stepOfFault, stepsOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { faultClasses } from '../../model/schema/names.ts';
 import { howToAllow } from '../../model/text/flag-advice.ts';
@@ -235,6 +235,7 @@ function writeOutage(report: Report): AnswerBody {
     answer: markedText(`${rto.atLeast === null ? '' : 'At least '}${formatMs(rto.ms)}`, rto.mark),
     ...(!outageDecided(report.checks) && { tone: 'open' }),
     more: [
+      ...bothOutages(report),
       ...gapTexts(groupOfRto(report).report, rto),
       ...markTexts(report, rto),
       ...outageCaveats(report, rto),
@@ -254,8 +255,30 @@ function gapTexts({ operations }: Report, { ms }: Rto): readonly string[] {
       ];
 }
 
+/** Where the deletions needed no election, they say nothing of what a sudden loss costs. */
+function bothOutages({ faults, faultList }: Report): readonly string[] {
+  const longest = (some: readonly FaultRecord[]): string | null => {
+    const gaps = some.map(({ timeline: { lastAckMs, firstAckMs } }) =>
+      lastAckMs === null ? 0 : (firstAckMs ?? Infinity) - lastAckMs,
+    );
+    const ms = Math.max(...gaps);
+    if (!Number.isFinite(ms)) return null;
+    return ms === 0 ? 'none' : formatMs(ms);
+  };
+  const planned = longest(faults.filter(({ name }) => name === defaultFault));
+  const isSudden = ({ id, name, mode }: FaultRecord) =>
+    name !== defaultFault && mode === 'promoted' && stepOfFault(faultList, id)?.byDefault;
+  const sudden = longest(faults.filter(isSudden));
+  const wasHelped = faults.every(
+    (one) => one.name !== defaultFault || one.handover || one.mode !== 'promoted',
+  );
+  return wasHelped && planned && sudden
+    ? [`${planned} at a planned stop, and ${sudden} at a sudden loss`]
+    : [];
+}
+
 /** A handover or a quick return gives a short outage, which says nothing about a lost node. */
-function withoutElection({ verdict, faults }: Report): readonly string[] {
+function withoutElection({ verdict, faults, checks }: Report): readonly string[] {
   const isElected = (fault: FaultRecord): boolean =>
     (fault.mode === 'promoted' || fault.timeline.promotedMs !== null) &&
     !fault.handover &&
@@ -270,9 +293,13 @@ function withoutElection({ verdict, faults }: Report): readonly string[] {
   const [slowest] = faults
     .flatMap(({ predictedMs }) => predictedMs ?? [])
     .toSorted((a, b) => b.highMs - a.highMs);
-  if (!slowest) return faults.some(({ handover }) => handover) ? ['no election took place'] : [];
+  // The default faults force an election wherever the provider can.
+  const none = checks.some(({ id }) => id === 'replica-eligible')
+    ? 'no election was tried, and only the settings were judged'
+    : 'no election took place';
+  if (!slowest) return faults.some(({ handover }) => handover) ? [none] : [];
   return [
-    `no election took place; if one succeeds, the set-up's timers predict ${formatMs(slowest.lowMs)} to ${formatMs(slowest.highMs)} for a lost node`,
+    `${none}; if one succeeds, the set-up's timers predict ${formatMs(slowest.lowMs)} to ${formatMs(slowest.highMs)} for a lost node`,
   ];
 }
 

@@ -22,6 +22,7 @@ function differingDefaults(base: Report, head: Report): readonly string[] {
     ...(differInCrash(faultsText(base.faultList), faultsText(head.faultList))
       ? [crashDefault]
       : []),
+    ...(forcesElection(base) === forcesElection(head) ? [] : [electionDefault]),
     ...(was && is && was !== is ? [confinementDefault] : []),
   ];
 }
@@ -33,6 +34,9 @@ export function differInCrash(...texts: readonly [string, string]): boolean {
 }
 
 export const crashDefault = 'the default faults end with a crash unless faults.crash is false';
+const electionDefault = 'the default faults force an election where they have shown none';
+const forcesElection = ({ faultList }: Report): boolean =>
+  faultList.steps.some((step) => step.forcesElection);
 export const confinementDefault = 'pods on kind are confined unless provider.confine is false';
 
 /** What the run on kind did, whatever its plan says; null elsewhere, and if it ended too early. */

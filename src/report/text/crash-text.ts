@@ -17,7 +17,8 @@ const maxListedFaults = 12;
 
 function listedFaults({ faultList, faults }: Report): readonly FaultRecord[] {
   const isSequence =
-    endsWithCrash(faultList) || (faultList.steps.some(killsAsCrash) && faults.length > 1);
+    endsWithCrash(faultList) ||
+    (faultList.steps.some((one) => killsAsCrash(one) || one.forcesElection) && faults.length > 1);
   return isSequence && faults.length <= maxListedFaults ? faults : [];
 }
 

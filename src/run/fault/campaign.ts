@@ -35,6 +35,8 @@ interface Campaign {
   hasFailed?(): Promise<boolean>;
   /** Called after each fault; `violation` says why no more may follow. */
   afterFault?(violation: () => Promise<string | null>): Promise<void>;
+  /** Called after the last fault of the list, to which it may add one. */
+  extend?(): Promise<void>;
   /** Called when all faults of the plan were injected; `violation` says why no more may follow. */
   afterPlanned?(violation: () => Promise<string | null>): Promise<void>;
 }
@@ -47,7 +49,7 @@ interface Campaign {
  */
 export async function campaign(
   context: CampaignContext,
-  { failover, contradiction, hasFailed, afterFault, afterPlanned }: Campaign,
+  { failover, contradiction, hasFailed, afterFault, extend, afterPlanned }: Campaign,
 ): Promise<void> {
   const { plan, clock, topology, recorder } = context;
   const { faults } = plan;
@@ -78,6 +80,7 @@ export async function campaign(
     try {
       await failover(number);
       await afterFault?.(endingViolation);
+      if (number === minFaults()) await extend?.();
     } catch (error) {
       if (!(error instanceof NoFaultTarget)) throw error;
       // A group has recorded its own step.

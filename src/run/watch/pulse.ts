@@ -61,6 +61,7 @@ export function announceOutages(
 function refusedUntilUs(events: readonly RunEvent[]): number {
   const begin = events.findLast((event) => event.kind === 'fault' && event.stage === 'inject');
   if (begin?.kind === 'fault' && begin.traits?.joint) return Infinity; // Nothing predicts its outage.
+  if (begin?.kind === 'fault' && begin.traits?.decidesOnly) return Infinity; // It has its own budget.
   if (begin?.kind !== 'fault' || !traitsOf(begin).refusesWrites) return -Infinity;
   const last = events.findLast((event) => event.kind === 'fault');
   return last?.stage === 'released' ? last.atUs : Infinity;

@@ -213,3 +213,22 @@ describe('a recorded run', () => {
     expect(reports[1]?.settings['sentinel monitor']?.[3]).toBe('2');
   });
 });
+
+describe('two Sentinels with a quorum of 2', () => {
+  const id = 'quorum-needs-every-sentinel';
+  const pair = { sentinel: ['sentinel monitor main redis-0.redis 6379 2'], replicas: 2 };
+
+  test('are an error that the run repeats', () => {
+    const found = lintSettings(objectsWith(pair), reportsWith(healthy));
+    expect(found.find((one) => one.id === id)).toMatchObject({ id });
+    expect(found.find((one) => one.id === id)?.isLinted).toBeUndefined();
+  });
+
+  test.each([
+    [{}, 'master-delete'],
+    [{ lifecycle: { preStop: { exec: { command: ['/hand-over.sh'] } } } }, 'blackhole'],
+  ])('with %j are confirmed by %s', (container, fault) => {
+    const { findings } = lintObjects(objectsWith({ ...pair, container }));
+    expect(findings.find((one) => one.id === id)?.confirm).toContain(`--fault ${fault}`);
+  });
+});

@@ -24,6 +24,20 @@ describe('a pass', () => {
     expect(outageOf(faults)).toMatch(/no election took place.* 59\.0s to 1m2s for a lost node$/);
   });
 
+  test('after a handover and a forced election gives both outages', () => {
+    const lasting = (ms) => ({ ...faultOf({}).timeline, lastAckMs: 1000, firstAckMs: 1000 + ms });
+    const faults = [
+      { ...faultOf({}), handover: true, timeline: lasting(200) },
+      { ...faultOf({}), id: 'f2', name: 'blackhole', timeline: lasting(8000) },
+    ];
+    const steps = faults.map(({ name }) => ({ fault: name, byDefault: true }));
+    const operations = { ...reportOf({}).operations, longestOutageMs: 8000 };
+    const report = reportOf({ verdict: 'pass', operations, faults, faultList: { steps } });
+    expect(answers(report, null).find(({ topic }) => topic === 'outage').more).toContain(
+      '200ms at a planned stop, and 8.0s at a sudden loss',
+    );
+  });
+
   test('predicts nothing where the timers are unknown', () => {
     expect(outageOf([{ handover: true, predictedMs: null }])).toMatch(/no election took place$/);
   });

@@ -28,6 +28,6 @@ export function blamedFault(
   suspectIds: ReadonlySet<string | undefined>,
 ): Pick<Finding, 'faultId'> {
   const suspects = faults.filter(({ id }) => suspectIds.has(id));
-  const blamed = suspects.find((one) => isClaimed(one, claims)) ?? suspects[0];
+  const blamed = suspects.find((one) => isClaimed(one, claims, 'jobs-done')) ?? suspects[0];
   return blamed && faults.length > 1 ? { faultId: blamed.id } : {};
 }

@@ -8,6 +8,13 @@ import { readinessDelay } from './readiness-delay.ts';
 import { skippedWaitMs } from './skipped-wait.ts';
 import type { VictimDowntime } from './victim-downtime.ts';
 
+/** The run as a fault's budget sees it. A written budget is for the plan's own faults. */
+export function withBudgetFor(run: RunIndex, { traits }: IndexedFault): RunIndex {
+  const { plan } = run;
+  if (!traits?.decidesOnly || plan.assert.outageBudgetMs === null) return run;
+  return { ...run, plan: { ...plan, assert: { ...plan.assert, outageBudgetMs: null } } };
+}
+
 /**
  * How long an outage may last, ms: what the plan says, or what is predicted and some slack. Where a
  * master was hit and no promotion is expected, the same budget applies; where every master stays,
@@ -15,10 +22,11 @@ import type { VictimDowntime } from './victim-downtime.ts';
  * outage it was. Null where nothing can be predicted.
  */
 export function budgetOf(
-  run: RunIndex,
+  whole: RunIndex,
   fault: IndexedFault,
   moments: VictimDowntime,
 ): number | null {
+  const run = withBudgetFor(whole, fault);
   if (fault.traits?.joint) return run.plan.assert.outageBudgetMs;
   const faults = concurrentFaults(run, fault);
   // Nothing predicts how long a failover takes without DNS.

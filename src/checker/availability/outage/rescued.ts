@@ -60,5 +60,5 @@ export function rescuedByRelease(
   const { awayMs } = stepOfFault(run.faultList, fault.id) ?? run.plan.faults;
   const pods = fault.targets.map(({ pod }) => pod).join(', ');
   const why = `it recovered only after ${pods} was released, ${formatMs((releaseUs - fromUs) / 1000)} into the outage, so the release may have ended it`;
-  return awayMs === null ? why : `${why}; run again without --away`;
+  return awayMs === null || fault.traits?.decidesOnly ? why : `${why}; run again without --away`;
 }

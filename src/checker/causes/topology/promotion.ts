@@ -69,10 +69,12 @@ export const promotionCauses = [
   },
   {
     id: 'sentinel-quorum-lost',
-    checks,
-    shownBy: 'Fewer Sentinels survived the fault than an election needs',
+    checks: [...checks, 'replica-eligible'],
+    shownBy:
+      "Fewer Sentinels survive the fault, or the loss of the master's pod, than an election needs",
     explanation: 'Too few Sentinels were left to elect a leader for the failover',
-    matches: (_, { fault }) => (fault && tooFewVotes(fault)) ?? false,
+    matches: (symptoms, { fault }) =>
+      has(symptoms, 'too-few-votes') || ((fault && tooFewVotes(fault)) ?? false),
     fix: {
       summary:
         'Lower the quorum if it needs every Sentinel (with three, set it to 2); if fewer than three pods run a Sentinel, add more',

@@ -31,7 +31,7 @@ export function aimOf(
 ): TargetSpec | null {
   const step = stepOfNumber(list, number);
   if (step.target !== null || fault.aims === 'itself') return step.target;
-  if (endsWithCrash(list) && killsAsCrash(step)) return null;
+  if ((endsWithCrash(list) && killsAsCrash(step)) || step.forcesElection) return null;
   const rotate = number > 1 && setup.app.own && topology.failovers === 1;
   return rotate ? { kind: 'each-master' } : null;
 }

@@ -2,6 +2,7 @@ import { holdAfterPromotionMs } from '../../../expectations/hold-after-promotion
 import { minimumDowntimeMs } from '../../../expectations/outage-budget.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { masteredShards } from '../../../model/fault.ts';
+import { healAfterElectionMs } from '../../../model/fault-step.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';
 import type { Load } from '../../load/recorded-load.ts';
@@ -42,7 +43,9 @@ export async function holdAfterPromotion(
   const leftMs = Math.max(0, forMs - heldMs);
   progress.status(`holding the target down for ${formatMs(leftMs)} more`);
   await clock.sleep(leftMs, signal);
-  const minDowntimeMs = minimumDowntimeMs(timing.promotion, plan.assert.outageBudgetMs);
+  const minDowntimeMs = step.forcesElection
+    ? healAfterElectionMs
+    : minimumDowntimeMs(timing.promotion, plan.assert.outageBudgetMs);
   if (minDowntimeMs === null) return;
   const untilUs = clock.nowUs() + (minDowntimeMs - forMs) * 1000;
   while (!served.every((isServed) => isServed()) && clock.nowUs() < untilUs) {

@@ -65,8 +65,14 @@ export async function injectFault(
   const timing = afterBlockedSentinels(faultTiming(context, step.fault, targets), inForce);
   const own = resolveDose(findFault(step.fault), step, timing);
   const { losses, takeover, refusesWrites } = findFault(step.fault);
-  const traits = { losses, takeover, refusesWrites, ...own.traits, joint: true } as const;
-  const dosage = joint ? { ...own, traits } : own;
+  const usual = { losses, takeover, refusesWrites, ...own.traits };
+  // The outage of the user's app depends on its client's timeouts, which a handover never meets.
+  const decidesOnly = [
+    'promotion',
+    ...(context.setup.app.own ? (['outage-within-budget'] as const) : []),
+  ] as const;
+  const added = joint ? ({ joint: true } as const) : step.forcesElection && { decidesOnly };
+  const dosage = added ? { ...own, traits: { ...usual, ...added } } : own;
   const fault = { ...findFault(step.fault), ...dosage.traits };
   const predicted = promotionAfter({ name: fault.name, ...dosage }, targets, timing);
   const id = attemptId(recorder.events, number);

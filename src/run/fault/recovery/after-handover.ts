@@ -60,8 +60,8 @@ export async function holdAfterHandover(
 const relapseMs = 1000;
 
 /**
- * Waits out the stability window. After a completed handover or a crash the short one is enough
- * (rules/handover.ts), unless it had a relapse or a server still waits for a peer's answer.
+ * Waits out the stability window. After a handover, a crash or the forced election the short one is
+ * enough (expectations/handover.ts), unless it had a relapse or a server still waits for a peer's answer.
  * @returns false when the deadline passed first
  */
 export async function awaitStable(
@@ -73,12 +73,12 @@ export async function awaitStable(
   const { stableMs } = injected.timing;
   const staysHealthy = (forMs: number) =>
     awaitHealthy(context, expectation, forMs, deadlineMs, recoveryDeadline(context, deadlineMs));
-  // A crashed server is back at its old address, so no peer is left waiting for it either.
+  // A crashed or silent server is back at its old address, so no peer is left waiting for it either.
   const list = faultListOf(context.plan, context.topology, context.recorder.events);
-  const hasCrashed = killsAsCrash(stepOfFault(list, injected.id));
+  const step = stepOfFault(list, injected.id);
   if (
     stableMs > stableAfterHandoverMs &&
-    (hasCrashed || (await wasHandedOver(context, injected)))
+    (killsAsCrash(step) || step?.forcesElection || (await wasHandedOver(context, injected)))
   ) {
     const startUs = context.clock.nowUs();
     const stayed = await staysHealthy(stableAfterHandoverMs);
