@@ -86,6 +86,7 @@ const ownKinds: ReadonlySet<RunEvent['kind']> = new Set([
   'timing',
   'data-churned',
   'drill-restart',
+  'setting-finding',
   'note',
   'infrastructure',
   'leftover',

@@ -178,6 +178,9 @@ export const ruleLimits: LimitsById<string> = {
     'The rule needs the volumes among the manifests. It compares `hostPath`, `local` and `nfs` paths and the names of claims, and not the volumes of a CSI driver.',
     'A folder of a node is no finding if a required anti-affinity, a host port or different node affinities keep the pods apart.',
   ],
+  'backup-copies-live-aof': [
+    "The rule needs a Job that mounts the server's claim, and reads the folder with `tar`, `cp`, `rsync`, `rclone`, `aws`, `gsutil` or `mc`. It misses a sidecar, `kubectl cp` and a path that a script computes.",
+  ],
   'value-misplaced': [
     "Only `lint` applies the rule, to the values that you supply to the chart that has the servers. It does not judge a chart's own `values.yaml`, `--set-string` or `--set-file`. To suppress the rule, annotate the servers' workload.",
   ],

@@ -40,6 +40,13 @@ const reserveShare = { deployed: 0.1, existing: 0.25 };
 const minReserveBytes = 2 * 2 ** 20;
 /** What a server without keys uses, with the default replication backlog and our connections. */
 const emptyServerBytes = 3 * 2 ** 20;
+/** Empty servers from Redis 6.2 to Valkey 9.1 have 2.2 to 3.1 MiB of private memory (RssAnon). */
+export const tooLittleMemory = 2 * 2 ** 20;
+
+/** Whether any server can start under a container's memory limit. A limit of 0 is none. */
+export function startsUnder(limitBytes: number): boolean {
+  return limitBytes === 0 || limitBytes > tooLittleMemory;
+}
 
 /**
  * A set-up that the run deployed may be driven to an OOM kill or to a replica that cannot hold the

@@ -4,6 +4,7 @@ import type { LintFinding } from './result.ts';
 import type { LintRule, LiveRule, ReleaseRule } from './rule.ts';
 import { accessRules } from './rules/access.ts';
 import { apiAccessRule } from './rules/api-access.ts';
+import { liveCopyRule } from './rules/backup.ts';
 import { budgetRules } from './rules/budgets.ts';
 import { capacityRules } from './rules/capacity.ts';
 import { changedFileRules } from './rules/changed-files.ts';
@@ -50,6 +51,7 @@ export const serverRules: readonly LintRule[] = [
   ...handoverRules,
   ...changedFileRules,
   sharedFolderRule,
+  liveCopyRule,
   impatientLivenessRule,
   ...imageRules,
   ...routingRules,

@@ -26,6 +26,7 @@ const directives = {
   appendfilename: ['text', 'appendonly.aof'],
   appendfsync: ['choice', 'everysec'],
   appendonly: ['switch', 'no'],
+  'auto-aof-rewrite-percentage': ['number', '100'],
   'cluster-bus-port-protected-mode': ['switch', 'yes'],
   'cluster-config-file': ['text', 'nodes.conf'],
   'cluster-enabled': ['switch', 'no'],

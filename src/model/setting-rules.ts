@@ -33,6 +33,7 @@ export const failoverRuleIds: readonly string[] = [
 
 /** The lint rules whose findings a run repeats, because it would pass in spite of them. */
 export const unseenRuleIds = [
+  'backup-copies-live-aof',
   'entrypoint-skips-chown',
   'image-withdrawn',
   'proxy-cuts-idle',

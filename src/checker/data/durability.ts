@@ -3,6 +3,7 @@ import { formatMs } from '../../model/duration.ts';
 import type { DurabilityEvent } from '../../model/event/disk.ts';
 import type { FaultRecord, FaultTarget } from '../../model/fault.ts';
 import { masteredShard } from '../../model/fault.ts';
+import { allowedLossText, lossAllowedBy } from '../../model/save-rules.ts';
 import type { Moments } from '../availability/timeline.ts';
 import { stalledMs } from '../guards/host-stalls.ts';
 import type { OpIndex } from '../history.ts';
@@ -48,8 +49,12 @@ export function promiseText(durability: DurabilityEvent): string {
   if (durability.saveFailed) {
     return `only writes since the last ${appendOnly ? 'rewrite' : 'snapshot'} may be lost, but it failed`;
   }
-  if (!appendOnly)
-    return `${save === null ? 'appendonly no' : `save "${save}"`} may lose everything since the last snapshot`;
+  if (!appendOnly) {
+    const lost = 'may lose everything since the last snapshot';
+    if (save === null) return `appendonly no ${lost}, and the server did not tell its save rules`;
+    const allowed = allowedLossText(lossAllowedBy(save));
+    return `save "${save}" ${lost}${allowed && `: ${allowed}`}`;
+  }
   if (appendfsync === null) return 'the server did not answer CONFIG GET appendfsync';
   const withinMs = syncedWithinMs(durability);
   const cost =

@@ -88,7 +88,7 @@ export function lossWindows(
  * replica had them, and a killed process leaves what it wrote to the kernel, so a server that
  * restarts in place has them too. Only a machine without power also loses what was not yet synced
  * (`appendfsync everysec`, redis.conf), even if a replica had copied it.
- * - After a step with `crash`, a lone server without an append-only file returns to its last snapshot.
+ * - After a step with `crash`, a lone server with only save rules returns to its last snapshot.
  * The run records that snapshot for no other server.
  * - Where the unsynced bytes are really dropped, the server's own settings give the window. A
  * replica that takes over may lack the last second whatever they are.

@@ -164,12 +164,19 @@ function finding(faultId: string, verdict: Finding['verdict'], observed: string)
 /** If the host stalled for this share of a Job's time, the stalls may have kept the Job from ending. */
 const stalledShare = 0.25;
 
-function jobFailure({ faultId, task, object, outcome, fromUs, atUs, lines }: DrillJob): Finding {
+function rewritesText({ rewrites }: DrillJob): string {
+  return rewrites
+    ? `; append-only files were rewritten during the backup (${rewrites} in all)`
+    : '';
+}
+
+function jobFailure(job: DrillJob): Finding {
+  const { faultId, task, object, outcome, fromUs, atUs, lines } = job;
   const isLate = outcome === 'running';
   const period = { fromUs, toUs: atUs };
   const how = `${isLate ? 'had not ended' : 'failed'} after ${formatMs((atUs - fromUs) / 1000)}`;
   const ofBackup: Symptom['kind'] = isLate ? 'backup-unfinished' : 'backup-failed';
-  const { faultId: _, ...ofRun } = finding(faultId, 'fail', `${object} ${how}`);
+  const { faultId: _, ...ofRun } = finding(faultId, 'fail', `${object} ${how}${rewritesText(job)}`);
   return {
     ...ofRun,
     // No fault follows a backup that did not complete.
@@ -226,7 +233,7 @@ function judgeAge(run: RunIndex, fault: IndexedFault): Finding {
     gapMs === null
       ? `${age}, but ${backup.object} is suspended or never due`
       : `${age}; with up to ${formatMs(gapMs)} between two backups, ${formatMs(ageMs + gapMs)} may be lost (allowed: ${formatMs(lossMs)})`;
-  if (gapMs !== null && ageMs + gapMs <= lossMs) return passed(sum);
+  if (gapMs !== null && ageMs + gapMs <= lossMs) return passed(`${sum}${rewritesText(backup)}`);
   return { ...result('fail', sum), symptoms: [{ kind: 'backup-too-rare' }] };
 }
 

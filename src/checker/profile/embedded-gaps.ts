@@ -26,7 +26,17 @@ function tightestMemory(run: Pick<RunIndex, 'events'>) {
     .toSorted((a, b) => b.share - a.share)[0];
 }
 
-/** The warning: a server survived only because nothing enforced its limit. */
+/** Why the run cannot pass: a server survived only because nothing enforced its limit. */
+export function unenforcedLimit(run: Pick<RunIndex, 'events'>): string | null {
+  for (const { pod, memory, container } of simulatedServers(run)) {
+    const [usedBytes, limitBytes] = [memory.privateBytes ?? 0, container?.memoryLimitBytes];
+    if (limitBytes && usedBytes > limitBytes)
+      return `${pod} used ${formatBytes(usedBytes)} of private memory under a memory limit of ${formatBytes(limitBytes)}, which the embedded provider does not enforce; raise the limit, or run with --provider kind`;
+  }
+  return null;
+}
+
+/** The warning, which also counts shared pages and copy-on-write. */
 export function exceededMemoryLimit(run: Pick<RunIndex, 'events'>) {
   const tightest = tightestMemory(run);
   if (!tightest || tightest.share <= 1) return [];

@@ -2,6 +2,7 @@ import { leastFaults, wantsFailure } from '../../model/fault-step.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import { compose, reasonsOf } from '../compose.ts';
+import { unenforcedLimit } from '../profile/embedded-gaps.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 interface RunVerdict {
@@ -30,8 +31,9 @@ export function runVerdict(
   }
   const reasons = reasonsOf(findings);
   const [uncountable] = ofKind(run.events, 'uncountable');
-  if (uncountable && compose(findings) !== 'fail') {
-    const texts = [uncountable.message, ...reasons, ...leftovers(run)];
+  const doubt = uncountable?.message ?? unenforcedLimit(run);
+  if (doubt !== null && compose(findings) !== 'fail') {
+    const texts = [doubt, ...reasons, ...leftovers(run)];
     return { verdict: 'inconclusive', reasons: texts };
   }
   const decided = decideBySetup(run, findings, injected);

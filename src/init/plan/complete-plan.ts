@@ -369,8 +369,8 @@ async function withLoneServer(
 /** Named faults and a suite's rows get this allowance only from a written `crash: true`. */
 function withSnapshotAllowance(draft: Draft, lone: Server | null): Draft {
   if (lone === null || draft.values.loss === 'any') return draft;
-  const { appendOnly, acrossStop } = persistenceOf(lone);
-  if (appendOnly || acrossStop === false) return draft;
+  const { appendOnly, savesByItself } = persistenceOf(lone);
+  if (appendOnly || savesByItself === false) return draft;
   const crash =
     "Lets this lone server lose the writes since its last snapshot in a named fault or a suite's row, as in the default crash. Remove this if it must keep them.";
   return {

@@ -1,8 +1,9 @@
+import { startsUnder, tooLittleMemory } from '../../expectations/capacity.ts';
 import { advisedClaimGib, diskNeed } from '../../expectations/claim-size.ts';
 import { mountAt } from '../../kube/resolved/mounts.ts';
 import type { Origin } from '../../kube/resolved/origin.ts';
 import { below } from '../../kube/resolved/origin.ts';
-import { bytesOf, quantityOf } from '../../kube/validation/quantity.ts';
+import { bytesOf, memoryLimitBytes, quantityOf } from '../../kube/validation/quantity.ts';
 import { fieldAt, valueAt } from '../../model/json-value.ts';
 import { formatBytes, sizeArgument } from '../../model/size.ts';
 import { raisedLimit } from '../../remedy/pod.ts';
@@ -74,6 +75,26 @@ export const resourceRules: readonly LintRule[] = [
         confirm: `${dataFlag(32, server)} --project-to ${sizeArgument(maxMib * shardsOf(server) * 2 ** 20)}`,
         message: `the claim has ${formatBytes(claimBytes)}, but at a maxmemory of ${formatBytes(maxBytes)} the files and their rewrite need ${formatBytes(peakBytes)} unless the data compresses: on a full disk the server refuses writes`,
         correction: largerClaim(origin, `${advisedClaimGib(maxBytes, persistence)}Gi`),
+      };
+    },
+  },
+  {
+    id: 'memory-limit-too-low',
+    severity: 'error',
+    description: `the memory limit is at most ${formatBytes(tooLittleMemory)}, under which no server starts`,
+    fix: { summary: 'Raise the memory limit, and write mebibytes as Mi' },
+    confirm: '--provider kind --assert-only',
+    of: 'both',
+    check({ container }) {
+      const limit = memoryLimitBytes(container.spec);
+      if (startsUnder(limit)) return null;
+      const origin = below(container.origin, 'resources', 'limits', 'memory');
+      const unit = String(valueIn(origin)).endsWith('m')
+        ? '; the suffix m means thousandths of a byte'
+        : '';
+      return {
+        origin,
+        message: `no server starts under a memory limit of ${formatBytes(limit)}${unit}`,
       };
     },
   },

@@ -64,12 +64,16 @@ export const storageRules: readonly LintRule[] = [
     of: 'data',
     check(server, previous) {
       const folder = persistentFolder(server);
-      if (folder === null || persistenceOf(server).acrossStop !== false || isOnlyReplica(server))
-        return null;
+      const { savesByItself, savesOnRequest } = persistenceOf(server);
+      if (folder === null || savesByItself !== false || isOnlyReplica(server)) return null;
+      // With replicas, the rule crash-loses-data reports a server that saves only on request.
+      if (savesOnRequest && server.namespace.onlyServer !== server.workload) return null;
       if (isCacheWithNodesConf(server)) return null;
       return {
         origin: originOf(server, isDefault(server, 'appendonly') ? 'save' : 'appendonly'),
-        message: `writes are not saved to ${folder}: a master that restarts has lost them, and its replicas copy that`,
+        message: savesOnRequest
+          ? `writes are saved to ${folder} only on request, as at a stop: no setting bounds what a crash loses`
+          : `writes are not saved to ${folder}: a master that restarts has lost them, and its replicas copy that`,
         ...(keptNothing(previous) && { isOld: true }),
       };
     },

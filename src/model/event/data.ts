@@ -19,6 +19,8 @@ export interface DrillJobEvent {
   readonly outcome: 'complete' | 'failed' | 'running';
   /** For a backup: the longest time between two runs of its schedule; null if it never runs. */
   readonly longestGapMs?: number | null;
+  /** For a backup: the rewrites of append-only files that the run started meanwhile, if any. */
+  readonly rewrites?: number;
   /** The end of its log. */
   readonly lines: readonly string[];
 }

@@ -78,6 +78,8 @@ export interface ServerMemory {
   /** `used_memory` without what an empty server and its replication and AOF buffers take. */
   readonly dataBytes: number;
   readonly residentBytes: number;
+  /** Without shared pages. It is read only on embedded, where the resident size is over the limit. */
+  readonly privateBytes?: number;
   /** Of its latest forks. */
   readonly copyOnWriteBytes: number;
   /** Since its start; 0 when the server does not tell. */

@@ -25,16 +25,18 @@ export function writesLost(report: Report): Rpo {
 /** Adds what the worst power loss or crash cost, and what the settings promised. */
 function withPromise({ faults, faultList }: Report, answer: Rpo): Rpo {
   const [worst] = faults
-    .flatMap(({ id, rpo, mode, name }) => (rpo ? { ...rpo, id, mode, name } : []))
+    .flatMap(({ id, rpo, mode, name, verdict }) => (rpo ? { ...rpo, id, mode, name, verdict } : []))
     .sort((a, b) => (b.measuredMs ?? 0) - (a.measuredMs ?? 0));
   if (!worst) return answer;
-  const { measuredMs, promise, id, mode, name } = worst;
+  const { measuredMs, promise, id, mode, name, verdict } = worst;
   const what = mayReturnToSnapshot(stepOfFault(faultList, id), traitsOf({ name }))
     ? 'crash'
     : 'power loss';
+  // A crash within its allowance cost the pause after the run's own save, which says nothing of production.
+  const isOwnPause = what === 'crash' && verdict === 'pass';
   const clauses = [
     answer.more,
-    ...(measuredMs ? [`the ${what} cost ${formatMs(measuredMs)} of writes`] : []),
+    ...(measuredMs && !isOwnPause ? [`the ${what} cost ${formatMs(measuredMs)} of writes`] : []),
     mode === 'promoted' ? `a replica took over; without one, ${promise}` : promise,
   ];
   return { ...answer, more: clauses.join('; ') };

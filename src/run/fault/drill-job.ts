@@ -10,6 +10,8 @@ import type { PodState } from '../../model/kube/pod.ts';
 import { jobState } from '../applications/workloads/job-state.ts';
 import type { TopologyContext } from '../context.ts';
 import { type DrillTask, doesTask } from '../setup/drill.ts';
+import { redisServers } from '../watch/world.ts';
+import { provokeRewrite } from './drill-rewrite.ts';
 import { currentObjects } from './rollout/applied-upgrade.ts';
 
 /** How long a Job may take without `assert.greenWithin`. */
@@ -19,6 +21,7 @@ const maxLogLines = 8;
 
 /**
  * Runs the plan's backup or restore to its end, if the nth fault deletes claims.
+ * @param spared the pods whose append-only files are not rewritten during a backup
  * @returns false if the Job failed or did not end
  * @throws InfrastructureError when its image cannot be pulled
  */
@@ -26,11 +29,12 @@ export async function runDrillJob(
   context: TopologyContext,
   task: DrillTask,
   { number, faultId }: { readonly number: number; readonly faultId: string },
+  spared: readonly string[] = [],
 ): Promise<boolean> {
-  const { plan, provider, recorder, progress, clock, signal } = context;
+  const { plan, provider, observer, recorder, progress, clock, signal } = context;
   const declared = currentObjects(context).find((object) => doesTask(plan, task, object));
   if (!declared || !findFault(stepOfNumber(plan.faults, number).fault).takesClaim) return true;
-  const job = jobOf(declared, faultId);
+  const job = jobOf(declared, spared.length > 0 ? `${faultId}-${spared.length}` : faultId);
   const { name } = job.metadata;
   const object = objectName(declared);
   progress.say(`${task}: starting ${object}`);
@@ -38,7 +42,14 @@ export async function runDrillJob(
   await provider.apply([job], signal);
   const untilUs = recorder.nowUs() + (plan.assert.greenWithinMs ?? defaultDeadlineMs) * 1000;
   let outcome: DrillJobEvent['outcome'] = 'running';
+  let rewrites = 0;
+  const late = new Set<string>();
   while (outcome === 'running' && recorder.nowUs() < untilUs) {
+    for (const { pod, address } of task === 'backup' ? redisServers(context) : []) {
+      const result = spared.includes(pod) ? 'none' : await provokeRewrite(observer, address);
+      if (result === 'started') rewrites++;
+      if (result === 'late') late.add(pod);
+    }
     await clock.sleep(pollMs, signal);
     const live = (await provider.list('Job', null, signal)).find(
       (one) => one.metadata.name === name,
@@ -54,13 +65,18 @@ export async function runDrillJob(
   const gap = task === 'backup' && {
     longestGapMs: suspend === true ? null : longestGapMs(String(schedule)),
   };
-  recorder.record({ kind: 'drill-job', faultId, task, object, fromUs, outcome, lines, ...gap });
-  if (outcome !== 'complete') return false;
+  // No server starts such a late rewrite by itself, so this backup must not be judged.
+  const isRepeated = late.size > 0 && outcome !== 'running';
+  if (!isRepeated) {
+    const seen = { outcome, lines, ...gap, ...(rewrites > 0 && { rewrites }) };
+    recorder.record({ kind: 'drill-job', faultId, task, object, fromUs, ...seen });
+    if (outcome !== 'complete') return false;
+  }
   // A pod that has ended still protects its claims, and a backup may mount a server's.
   for (const { name, uid } of task === 'backup' ? pods : []) {
     await provider.deletePod({ name, uid }, { graceSeconds: null, hold: false }, signal);
   }
-  return true;
+  return !isRepeated || runDrillJob(context, task, { number, faultId }, [...spared, ...late]);
 }
 
 /** A Job for one fault, from a CronJob's template or from a Job. It stays, so that its end is seen. */

@@ -7,6 +7,7 @@ import { mountedFiles } from '../../source/server/texts.ts';
 import type { TopologyContext } from '../context.ts';
 import { type RedisServer, redisServers } from '../watch/world.ts';
 import { claimBytes, containerLimits } from './container-limits.ts';
+import { privateBytesOf } from './private-memory.ts';
 import { isUnloaded } from './unloaded-snapshot.ts';
 
 /** The fault is due, so a slow API server is not waited for. */
@@ -54,6 +55,11 @@ export async function recordProfiles(
   for (const [index, { server, shard, master }] of members.entries()) {
     const answer = answers[index];
     if (!answer) continue;
+    const container = limitsOf(context, pods ?? [], claims ?? [], server, answer.settings.dir);
+    const privateBytes =
+      container?.simulated && answer.memory.residentBytes > (container.memoryLimitBytes || Infinity)
+        ? await privateBytesOf(context, server).catch(unread(`memory of ${server.pod}`))
+        : null;
     recorder.record({
       kind: 'server-profile',
       stage,
@@ -64,7 +70,8 @@ export async function recordProfiles(
       ...answer,
       users: answer.users?.map((user) => ({ ...user, name: redact(user.name) })) ?? null,
       rejectedUsers: answer.rejectedUsers.map(redact).filter((name) => knownUsers.has(name)),
-      container: limitsOf(context, pods ?? [], claims ?? [], server, answer.settings.dir),
+      memory: { ...answer.memory, ...(privateBytes !== null && { privateBytes }) },
+      container,
     });
   }
 }

@@ -11,7 +11,6 @@ import {
   evictionPolicy,
   hasDataVolume,
   mayKeepData,
-  mayOutlivePod,
   persistenceOf,
 } from '../server/persistence.ts';
 import { dataFolderOf, type Server } from '../server/server.ts';
@@ -35,18 +34,20 @@ export function cacheReason(
   return singleServer(objects, redis) ? 'no persistence, no replica' : null;
 }
 
-/** The warning for a single server that is no evident cache and whose data goes with its pod. */
+/** The warning for a single server that is no evident cache and whose data goes with its pod or in a crash. */
 export function lossWarning(
   objects: readonly KubeObject[],
   redis: readonly KubeObject[],
 ): string | null {
   const server = singleServer(objects, redis);
   if (server === null || !mayKeepData(server)) return null;
-  if (mayOutlivePod(server)) return null;
+  const { savesByItself, savesOnRequest } = persistenceOf(server);
   const hasVolume = hasDataVolume(server);
-  const lack = hasVolume ? 'saves nothing to its volume' : 'no data volume that outlives its pod';
+  if (hasVolume && savesByItself !== false) return null;
+  const unsaved = savesOnRequest ? 'no save rule for a crash' : 'saves nothing to its volume';
+  const lack = hasVolume ? unsaved : 'no data volume that outlives its pod';
   const remedies = [
-    ...(persistenceOf(server).acrossStop !== false ? [] : ['set appendonly yes']),
+    ...(savesByItself !== false ? [] : ['set appendonly yes']),
     ...(hasVolume ? [] : [`mount a claim at ${dataFolderOf(server) ?? 'its data directory'}`]),
   ];
   return `the run will fail for lost data, because ${objectName(server.workload)} has no replica and ${lack}. If its data matters, ${remedies.join(' and ')}. If it is a cache, set assert.loss to any in the plan`;

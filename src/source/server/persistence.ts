@@ -11,6 +11,8 @@ import { imageVersionOf } from './version.ts';
 export interface DeclaredPersistence extends Persistence {
   /** A signal, a hook or a sidecar asks for a snapshot. */
   readonly savesOnRequest: boolean;
+  /** As `acrossCrash`, but null where hidden flags may turn persistence on. A lone server needs it. */
+  readonly savesByItself: boolean | null;
   /** After a planned stop, the data folder has data to load; null when that is not known. */
   readonly acrossStop: boolean | null;
   /** A line turns persistence on, as opposed to the default snapshots. */
@@ -27,10 +29,12 @@ export function persistenceOf(server: Server): DeclaredPersistence {
     (onSignal.state === 'set' && onSignal.words.some((word) => /\bsave\b/i.test(word ?? 'save'))) ||
     inPod.steps.some(({ words }) => savingCommand.test(words.join(' ')));
   const mayGetFlags = takesExtraFlags(container) && container.unknownSources.length > 0;
+  const savesByItself = own.acrossCrash || (mayGetFlags ? null : own.acrossCrash);
   return {
     ...own,
     savesOnRequest,
-    acrossStop: own.acrossCrash || savesOnRequest || (mayGetFlags ? null : own.acrossCrash),
+    savesByItself,
+    acrossStop: savesOnRequest || savesByItself,
     isAskedFor: own.appendOnly === true || settingValue(server, 'save') === true,
   };
 }

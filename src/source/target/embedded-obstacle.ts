@@ -1,10 +1,13 @@
+import { startsUnder } from '../../expectations/capacity.ts';
 import { hookEvents } from '../../kube/helm/chart-hooks.ts';
 import { objectName } from '../../kube/manifest-source.ts';
 import { containersIn, type DeclaredContainer } from '../../kube/resolved/containers.ts';
+import { memoryLimitBytes } from '../../kube/validation/quantity.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
+import { formatBytes } from '../../model/size.ts';
 import { forEmbedded } from '../../provider/embedded/adapt-images.ts';
 import { isDefinition, kindDefined } from '../../provider/embedded/agent/apply.ts';
 import { matchImage } from '../../provider/embedded/agent/image/image-match.ts';
@@ -62,6 +65,11 @@ export function embeddedObstacle(
     // Kubernetes refuses that object too, so another provider is no way out.
     if (error instanceof UsageError) return null;
     throw error;
+  }
+  for (const { workload, container } of serversOf(objects)) {
+    const limit = memoryLimitBytes(container.spec);
+    if (!startsUnder(limit) && mustStart(plan, workload))
+      return `${objectName(workload)}: no server starts under a memory limit of ${formatBytes(limit)}, which embedded does not enforce; raise the limit, or run with --provider kind`;
   }
   for (const workload of objects.filter((object) => mustStart(plan, object))) {
     const whyNot = (one: DeclaredContainer) =>

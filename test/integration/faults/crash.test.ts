@@ -13,7 +13,7 @@ import { root } from '../../support/tool-program.ts';
 const server = readFileSync(join(root, 'examples/guide/swap/redis.yaml'), 'utf8');
 
 test.for([
-  { flags: [], faults: 2, says: /^PASS.*, [\d,]+ writes lost/m },
+  { flags: [], faults: 2, says: /^PASS.*, [\d,]+ writes lost[\s\S]*of\s+any\s+age/m },
   { flags: ['--fault', 'process-kill'], faults: 1, says: /^PASS.*, [\d,]+ writes lost/m },
   { flags: ['--loss', 'strict'], faults: 2, says: /^FAIL .*\(process-kill\)/m },
 ])('with $flags', { tags: 'nightly' }, async ({ flags, faults, says }) => {

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { liveCopyRule } from '../../../src/lint/rules/backup.ts';
 import type { Report } from '../../../src/model/report.ts';
 import { openWorkspace, readReport, runTool } from '../../support/run-tool.ts';
 
@@ -86,6 +87,24 @@ describe('a restore drill', { tags: 'nightly' }, () => {
     expect(report.faults).toEqual([]);
     expect(check(report, 'backup-restored')?.cause?.id).toBe('backup-job-failed');
     expect(check(report, 'backup-restored')?.evidence.join()).toContain('Could not connect');
+  });
+});
+
+describe('a slow copy of the append-only folder', { tags: 'nightly' }, () => {
+  const manifests = fixture('folder-copy.yaml');
+  const faults = { backup: 'backup', steps: jobs.steps };
+
+  test('fails, because a rewrite removes a file that it has listed', async () => {
+    const report = await drill(manifests, faults, '2h');
+    expect(report.verdict).toBe('fail');
+    expect(check(report, 'backup-restored')?.observed).toContain('rewritten during the backup');
+  });
+
+  test("passes with lint's advice", async () => {
+    const advice = liveCopyRule.fix.snippet?.text.replaceAll('\n', `\n${' '.repeat(18)}`);
+    const advised = manifests.replace('# The copy begins.', () => advice ?? '');
+    const report = await drill(advised, faults, '2h');
+    expect(report.verdict, report.reasons.join('\n')).toBe('pass');
   });
 });
 

@@ -198,11 +198,12 @@ describe('the index of a run', () => {
     expect([true, false].map(endOf)).toEqual([5000, 9000]);
   });
   test('ends before a measurement, and keeps only its own events from then on', () => {
-    const events = [pod(5), at(6, { kind: 'measuring' }), pod(7), note(8)];
+    const linted = at(9, { kind: 'setting-finding' });
+    const events = [pod(5), at(6, { kind: 'measuring' }), pod(7), note(8), linted];
     const run = indexEvidence({ plan, topology: 'cluster', events, operations: [] });
     expect([run.endUs, run.events.map(({ kind }) => kind)]).toEqual([
       5000,
-      ['pod', 'measuring', 'note'],
+      ['pod', 'measuring', 'note', 'setting-finding'],
     ]);
   });
   test.each([

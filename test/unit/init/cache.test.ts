@@ -77,6 +77,13 @@ test('a server with a claim is no cache, and is told that it saves nothing', () 
   });
 });
 
+test('a single server that saves only at its stop is told that a crash fails it', () => {
+  const claim = { persistentVolumeClaim: { claimName: 'kv' } };
+  expect(judged([...off, '--shutdown-on-sigterm', 'save'], 1, claim).warning).toMatch(
+    /will fail.*no save rule for a crash.*set appendonly yes/,
+  );
+});
+
 const cluster = ['--cluster-enabled', 'yes'];
 const evicts = [...policy, '--maxmemory', '8gb'];
 

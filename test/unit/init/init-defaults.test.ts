@@ -6,6 +6,7 @@ import { repository } from './init-repository.ts';
 test.each([
   ['only snapshots', { config: ['save 60 1'] }, true],
   ['an append-only file', { config: ['appendonly yes'] }, false],
+  ['only a save at its stop', { config: ['save ""', 'shutdown-on-sigterm save'] }, false],
   ['nothing', { config: ['save ""'], volume: 'emptyDir' }, false],
 ] as const)(
   'init writes no default for a lone server that keeps %s',

@@ -23,6 +23,10 @@ const ownClaim = (spec: object | null): Parts => ({
     : [],
 });
 
+const limitedTo = (memory: string | number): Parts => ({
+  container: { resources: { limits: { memory } } },
+});
+
 export const sentinelWith = (cpu: string | number): Parts => ({
   container: {
     command: ['redis-sentinel', '/conf/redis.conf'],
@@ -88,6 +92,10 @@ export const operatingCases: Record<string, { wrong: Parts[]; right: Parts[] }> 
       ownClaim(null),
       ownClaim({ volumeName: 'large' }),
     ],
+  },
+  'memory-limit-too-low': {
+    wrong: ['256m', 512, '2Mi'].map(limitedTo),
+    right: [{}, ...['3Mi', '256M', '256Mi', 0].map(limitedTo)],
   },
   'sentinel-cpu-throttled': {
     wrong: [sentinelWith(`${minSentinelMillicores - 1}m`), sentinelWith(0.005)],

@@ -1,4 +1,5 @@
 /** Inputs for the rules about what a short run on a test cluster does not meet. */
+import { liveCopyRule } from '../../../src/lint/rules/backup.ts';
 import { mounts, onClaim, type Parts, quota, shell } from './build.ts';
 
 const entered = (more: object = {}): Parts => ({
@@ -112,6 +113,18 @@ const byPodName = {
   volumeMounts: [mounts[0], { name: 'data', mountPath: '/data', subPathExpr: '$(POD)' }],
 };
 
+const backedUp = (script: string, conf = ['appendonly yes'], claimName = 'data-redis-0'): Parts => {
+  const volumeMounts = [{ name: 'live', mountPath: '/live' }];
+  const spec = {
+    containers: [{ name: 'pack', image: 'redis:8.0', ...shell(script).exec, volumeMounts }],
+    volumes: [{ name: 'live', persistentVolumeClaim: { claimName } }],
+  };
+  const jobTemplate = { spec: { template: { spec } } };
+  const head = { apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name: 'backup' } };
+  return { conf, others: [{ ...head, spec: { schedule: '@daily', jobTemplate } }] };
+};
+const pack = 'tar -cf /store/all.tar -C /live .';
+
 export const productionCases: Record<string, { wrong: Parts[]; right: Parts[] }> = {
   'servers-share-folder': {
     wrong: [
@@ -136,6 +149,27 @@ export const productionCases: Record<string, { wrong: Parts[]; right: Parts[] }>
       { ...oneFolder, container: byPodName },
       { ...oneFolder, conf: ['save ""'] },
       onClaim('own'),
+    ],
+  },
+  'backup-copies-live-aof': {
+    wrong: [
+      backedUp(pack),
+      backedUp('cd /live && tar czf /store/all.tgz appendonlydir'),
+      backedUp('cp -r /live/* /store/'),
+      backedUp('aws s3 sync /live/appendonlydir/ s3://store/redis'),
+      { ...backedUp(pack, undefined, 'own'), ...onClaim('own') },
+    ],
+    right: [
+      backedUp(`${liveCopyRule.fix.snippet?.text}\n${pack}`),
+      backedUp(pack, ['appendonly yes', 'auto-aof-rewrite-percentage 0']),
+      backedUp(pack, ['appendonly no']),
+      backedUp(pack, undefined, 'other'),
+      backedUp(`kubectl scale sts/redis --replicas=0; ${pack}`),
+      backedUp('tar -cf /store/all.tar -C /live dump.rdb'),
+      backedUp('cp /live/dump.rdb /store/'),
+      backedUp('tar -xf /store/all.tar -C /live .'),
+      backedUp('cp -r /store/appendonlydir /live'),
+      { ...backedUp(pack), ...withImage('redis:6.2') },
     ],
   },
   'liveness-kills-slow': {

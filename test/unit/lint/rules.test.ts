@@ -211,13 +211,15 @@ const cases: Readonly<Record<string, { wrong: Parts[]; right: Parts[] }>> = {
   },
   'persistence-off': {
     wrong: [
+      { conf: ['save ""'], container: { lifecycle: { preStop: shell('redis-cli save') } } },
+      { conf: ['save ""', 'shutdown-on-sigterm save'] },
       { conf: ['save ""'] },
       { conf: ['appendonly yes'], container: { args: ['--appendonly', 'no', '--save', ''] } },
     ],
     right: [
       {},
       { conf: ['save ""', 'appendonly yes'] },
-      { conf: ['save ""'], container: { lifecycle: { preStop: shell('redis-cli save') } } },
+      { conf: ['save ""', 'shutdown-on-sigterm save'], replicas: 2 },
       { conf: ['save ""'], others: [job('redis-cli -h redis config set appendonly yes')] },
       { conf: ['save ""', 'dir /run/redis'] },
       { conf: ['save ""', 'replicaof master 6379'] },

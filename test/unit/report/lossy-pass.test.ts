@@ -125,3 +125,18 @@ test('the RPO speaks only for the load when other clients wrote to a replaced ma
     more: expect.stringContaining('see single-master'),
   });
 });
+
+test.each([
+  ['pass', false],
+  ['fail', true],
+])('a crash with the verdict %s names the measured time: %s', (verdict, isNamed) => {
+  const rpo = { lost: 300, measuredMs: 5000, promisedMs: null, promise: 'up to 1h of writes' };
+  const report = passed(300);
+  const { more } = writesLost({
+    ...report,
+    faultList: { ...report.faultList, steps: [{ fault: 'process-kill', crash: true }] },
+    faults: [{ id: 'f1', name: 'process-kill', verdict, rpo }],
+  });
+  expect(more).toContain(rpo.promise);
+  expect(more.includes('the crash cost 5.0s')).toBe(isNamed);
+});

@@ -29,6 +29,17 @@ async function warningsOf(...texts: readonly string[]): Promise<readonly string[
   return (await checkPlan(plan, new AbortController().signal)).warnings;
 }
 
+test.each([
+  ['256m', true],
+  ['256Mi', false],
+])('whether embedded leaves the memory limit %s to kind', async (memory, isLeft) => {
+  const limited = server('kv', `image: "redis:7", resources: {limits: {memory: ${memory}}}`);
+  const manifests = folderWith({ 'all.yaml': limited });
+  const plan = await planFrom(null, { values: { manifests }, origins: {} }, 'kind');
+  const { needsKind } = await checkPlan(plan, new AbortController().signal);
+  expect(String(needsKind).includes('no server starts under a memory limit')).toBe(isLeft);
+});
+
 test('a plan for KeyDB warns that it is not supported', async () => {
   expect(await warningsOf(server('kv', 'image: "eqalpha/keydb:6"'))).toEqual([
     'Deployment kv runs KeyDB, which is not supported; it is judged as if it were Redis',

@@ -63,8 +63,9 @@ export async function recordDurability(
 }
 
 /**
- * Records from when on a lone server without an append-only file may lose writes in a crash. One with
- * save rules saves first, as before a power loss, so that a pass shows that its snapshot loads.
+ * Records from when on a lone server with only save rules may lose writes in a crash. It saves first,
+ * as before a power loss, so that a pass shows that its snapshot loads. Without a rule the settings
+ * promise no snapshot, so nothing is recorded and nothing may be lost.
  * @throws UnsuitableFaultError when neither that save nor an earlier fault can leave a snapshot
  */
 export async function recordLastSnapshot(
@@ -76,14 +77,11 @@ export async function recordLastSnapshot(
   if (plan.assert.loss !== 'window') return;
   for (const target of mastersAmong(targets)) {
     const durability = await readDurability(asker, target);
-    if (durability.appendOnly) continue;
-    const saved =
-      durability.save === ''
-        ? null
-        : await save(context, asker, target, durability).catch((error: unknown) => {
-            if (id === 'f1' || !(error instanceof UnsuitableFaultError)) throw error;
-            return null;
-          });
+    if (durability.appendOnly || durability.save === '') continue;
+    const saved = await save(context, asker, target, durability).catch((error: unknown) => {
+      if (id === 'f1' || !(error instanceof UnsuitableFaultError)) throw error;
+      return null;
+    });
     if (saved) await clock.sleep(unsavedMs, signal);
     const last = saved ?? { savedUs: await lastSaveUs(context, asker, target) };
     recorder.record({ kind: 'durability', faultId: id, uid: target.uid, ...durability, ...last });

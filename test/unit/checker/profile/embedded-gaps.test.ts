@@ -3,11 +3,12 @@ import {
   embeddedGaps,
   exceededMemoryLimit,
 } from '../../../../src/checker/profile/embedded-gaps.ts';
+import { runVerdict } from '../../../../src/checker/verdict/run-verdict.ts';
 import type { ContainerLimits } from '../../../../src/model/event/profile.ts';
 import type { FaultName } from '../../../../src/model/fault.ts';
 import { podState } from '../script-cluster.ts';
 import { victim } from '../script-plan.ts';
-import { at, indexedFault } from '../small-index.ts';
+import { at, indexedFault, runIndexOf } from '../small-index.ts';
 import { container, MiB, profile } from './build-profile.ts';
 
 /** A server with 60 MiB resident and 40 MiB of copy-on-write, which is the fault's target. */
@@ -75,5 +76,22 @@ test.each([
   // Without an app, only Bitnami's chart would have used them.
   expect(embeddedGaps({ events: [pod, ...events], faults })).toHaveLength(
     image.includes('bitnami') ? count : 0,
+  );
+});
+
+test.each([
+  ['private memory over the limit', { privateBytes: 50 * MiB }, true, 'pass', 'inconclusive'],
+  ['the same beside a failure', { privateBytes: 50 * MiB }, true, 'fail', 'fail'],
+  ['the same on a real cluster', { privateBytes: 50 * MiB }, false, 'pass', 'pass'],
+  ['only shared pages over the limit', { privateBytes: 48 * MiB }, true, 'pass', 'pass'],
+  ['an older report', {}, true, 'pass', 'pass'],
+] as const)('the verdict with %s', (_, measured, simulated, ofCheck, verdict) => {
+  const [event] = run({ memoryLimitBytes: 48 * MiB, simulated }).events;
+  const index = runIndexOf([{ ...event, memory: { ...event.memory, ...measured } }]);
+  const finding = { id: 'data-kept', verdict: ofCheck, expected: '', observed: '', evidence: [] };
+  const result = runVerdict(index, [finding], 99);
+  expect(result.verdict).toBe(verdict);
+  expect(/limit of 48 MiB.*--provider kind/.test(result.reasons.join())).toBe(
+    verdict === 'inconclusive',
   );
 });

@@ -30,7 +30,7 @@ async function recorded({ save = '300 100', aof = 0, loss = 'window', maySave = 
 
 test.each([
   [{}, [100e6]],
-  [{ save: '' }, [70e6]],
+  [{ save: '' }, []],
   [{ maySave: false }, [70e6]],
   [{ aof: 1 }, []],
   [{ loss: 'strict' }, []],
