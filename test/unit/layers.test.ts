@@ -113,6 +113,7 @@ test('imports only point down the layers', () => {
 const publicFiles: Readonly<Record<string, readonly string[]>> = {
   source: [
     'gitops/declared-release.ts',
+    'gitops/deployers.ts',
     'gitops/find-releases.ts',
     'gitops/helmfile.ts',
     'gitops/repository.ts',

@@ -124,7 +124,13 @@ export async function readChange(
   const drawn = drawnSecrets(render ? head.source.objects : [], secondOf(head, headAgain));
   const objects = withSameDraw(old.source.objects, secondOf(old, oldAgain), drawn);
   const [before, now] = [mappedObjects(old), mappedObjects(head)];
-  const unappliedEdits = await changedFiles(base, [...old.unapplied, ...head.unapplied]);
+  // A cluster that loses its way to the set-up gets another Redis, or none.
+  const lostWays = old.ways.filter(({ key }) => !head.ways.some((one) => one.key === key));
+  const unappliedEdits = await changedFiles(base, [
+    ...old.unapplied,
+    ...head.unapplied,
+    ...lostWays.map(({ file }) => file),
+  ]);
   const compared = {
     head,
     unappliedEdits,

@@ -17,7 +17,8 @@ import { isShipped, type Plan } from '../../model/plan.ts';
 import { isReleaseFile } from '../../model/release-file.ts';
 import { remarksOfKind, unappliedFiles } from '../../model/remark.ts';
 import { pathKind } from '../../platform/files.ts';
-import { deployersRemarks, releasesIn } from '../../source/gitops/find-releases.ts';
+import { type Deployers, deployersOf } from '../../source/gitops/deployers.ts';
+import { releasesIn } from '../../source/gitops/find-releases.ts';
 import { Repository } from '../../source/gitops/repository.ts';
 import type { RenderedChart } from '../../source/render/chart.ts';
 import {
@@ -46,6 +47,7 @@ export interface SetupDigest {
   readonly missingFiles: readonly string[];
   /** The files and folders that production applies and a run does not, from the working folder. */
   readonly unapplied: readonly string[];
+  readonly ways: Deployers['ways'];
 }
 
 /** Reads the files of a source from the working folder, and renders nothing. */
@@ -74,6 +76,7 @@ export async function setupDigest(
     objects: parts.flatMap(({ objects }) => objects),
     missingFiles: parts.flatMap(({ missingFiles }) => missingFiles),
     unapplied: parts.flatMap(({ unapplied }) => unapplied),
+    ways: parts.flatMap(({ ways }) => ways),
   };
 }
 
@@ -86,7 +89,7 @@ export function certificateFiles({ tls, tlsClient }: Plan['setup']): readonly st
 
 async function sourceParts(
   source: SplitSource & { readonly chart?: RenderedChart | undefined },
-  setup: Partial<Pick<Plan['setup'], 'chart' | 'manifests' | 'site' | 'steps'>>,
+  setup: Partial<Pick<Plan['setup'], 'chart' | 'manifests' | 'values' | 'site' | 'steps'>>,
   context: FileContext,
 ): Promise<SetupDigest> {
   const { objects, chart, leftOut = [] } = source;
@@ -104,7 +107,8 @@ async function sourceParts(
     blocked: blockedRoutes({ objects, leftOut, servers: subjectsOf(objects) }),
   };
   const missingFiles = missingGeneratorFiles([...objects, ...leftOut]);
-  const remarks = [...(chart?.remarks ?? []), ...deployersRemarks(setup.manifests, objects)];
+  const { ways, remarks: ofDeployers } = deployersOf(setup, objects);
+  const remarks = [...(chart?.remarks ?? []), ...ofDeployers];
   const unapplied = unappliedFiles(remarks).map((file) => relative('.', file));
   if (!chart) {
     return {
@@ -114,6 +118,7 @@ async function sourceParts(
       objects,
       missingFiles,
       unapplied,
+      ways,
     };
   }
 
@@ -140,7 +145,7 @@ async function sourceParts(
   const unrendered = declaration?.isPartlyApplied || mayHaveStandIn ? declaration.files : null;
   // Steps may add APIs, for which the chart renders more.
   const effects = setup.steps ? inputs : [rendered, harm, release.actions, unrendered];
-  return { inputs, effects, rendered, hidden, objects, missingFiles, unapplied };
+  return { inputs, effects, rendered, hidden, objects, missingFiles, unapplied, ways };
 }
 
 /** Secrets are decoded, so that a drawn password can be told from the text around it. */

@@ -14,7 +14,7 @@ import type { PlanValues } from '../../plan/plan-values.ts';
 import { pathKind } from '../../platform/files.ts';
 import { findOnPath } from '../../platform/find-on-path.ts';
 import { notAppliedWarnings } from '../../source/gitops/declared-release.ts';
-import { deployersRemarks } from '../../source/gitops/find-releases.ts';
+import { deployersOf } from '../../source/gitops/deployers.ts';
 import { cacheReason, lossWarning, singleServer } from '../../source/parts/data-loss.ts';
 import { dataServerOf } from '../../source/parts/declared-servers.ts';
 import { type DeclaredSetup, separateSetups } from '../../source/parts/declared-setups.ts';
@@ -166,7 +166,7 @@ export async function completePlan(
       redis.length > 1 ||
       sentinels.length > 0 ||
       redis.some((one) => dataServerOf(objects, one)?.replicas !== 1);
-    const deployed = deployersRemarks(located(root, source).manifests, objects);
+    const deployed = deployersOf(located(root, source), objects).remarks;
     const notApplied = notAppliedWarnings([...rendered.remarks, ...deployed]);
     draft = withNotes({ ...draft, isReplicated }, [
       ...notApplied,

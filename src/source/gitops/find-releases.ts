@@ -1,23 +1,17 @@
 /** Finds the Helm releases that a repository declares, and the one that the user means. */
 
 import { globSync } from 'node:fs';
-import { basename, dirname, posix, resolve } from 'node:path';
-import { leavesOf } from '../../kube/helm/values-tree.ts';
+import { basename, dirname, resolve } from 'node:path';
 import type { ProgramSearch } from '../../kube/kustomize/program.ts';
-import { kustomizationNames } from '../../kube/kustomize/words.ts';
 import { UsageError } from '../../model/errors.ts';
-import { asList, asMap, asText, fieldAt } from '../../model/json-value.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
-import type { Remark } from '../../model/remark.ts';
+import { asMap, asText } from '../../model/json-value.ts';
 import { shellWord } from '../../model/text/shell-word.ts';
 import { pathKind } from '../../platform/files.ts';
 import { chartSources, isApplication, readApplication, sourcesOf } from './argo-application.ts';
 import { type DeclaredRelease, fileAndLine } from './declared-release.ts';
-import { deployed, routesOf, withBuiltApplier } from './flux/deployed.ts';
+import { deployed, routesOf } from './flux/deployed.ts';
 import { isHelmRelease, readHelmReleases } from './flux/helm-release.ts';
 import { fluxKustomizationGroup, Layout } from './flux/layout.ts';
-import { patchesOf } from './flux/patches.ts';
-import { isSwitchedOff, Substitution } from './flux/variables.ts';
 import {
   helmfileEntries,
   helmfileEnvironments,
@@ -295,82 +289,4 @@ function releasesAt(path: string): { readonly path: string; readonly release: De
   return all.flatMap((release) =>
     all.length > 1 && isPatched(release) ? [] : { path: repository.shown(release.file), release },
   );
-}
-
-/**
- * The remarks on what Flux and Argo CD change in these objects on their way into a cluster.
- * @param paths one on each line, as in `--manifests`
- */
-export function deployersRemarks(
-  paths: string | null | undefined,
-  objects: readonly KubeObject[],
-): Remark[] {
-  const repositories = new Map<string, Repository>();
-  return (paths?.split('\n') ?? []).flatMap((path) => {
-    const own = Repository.around(path);
-    const repository = repositories.get(own.root) ?? own;
-    repositories.set(own.root, repository);
-    // A glob stands for its folder.
-    const given = repository.inside('.', resolve(path.replace(/[^/]*([*?[{]|!\().*/, '')));
-    if (given === null || !repository.has(given)) return [];
-    const kustomization = kustomizationNames.map((name) => posix.join(given, name));
-    const file = kustomization.find((one) => repository.has(one)) ?? given;
-    const hasFlux = repository.byName('Kustomization', fluxKustomizationGroup).size > 0;
-    const sites = hasFlux ? Layout.of(repository).sitesOf(file) : [];
-    const argo = new Reading(repository, null);
-    noteApplications(argo, given);
-    return [
-      argo,
-      ...sites.map((site) => readAppliers(new Reading(repository, null, site), file, objects)),
-    ].flatMap(({ remarks }) => remarks);
-  });
-}
-
-function noteApplications(reading: Reading, given: string): void {
-  const { repository } = reading;
-  for (const application of [...repository.byName('Application', 'argoproj.io').values()].flat()) {
-    for (const { value, field } of sourcesOf(application)) {
-      if (!value.kustomize || repository.fromRoot(String(value.path), application.file) !== given)
-        continue;
-      reading.notApplied(application, [...field, 'kustomize'], "the Application's kustomize");
-    }
-  }
-}
-
-function readAppliers(reading: Reading, file: string, objects: readonly KubeObject[]): Reading {
-  const { repository } = reading;
-  for (const route of routesOf(reading, file)) {
-    const { applier } = withBuiltApplier(reading, route);
-    if (applier === null) continue;
-    // The overlays outside the given folder count too: they are what this cluster gets.
-    const overlays = route.overlays.filter((one) => one.file !== file);
-    for (const object of objects) {
-      const declaration = { ...applier, value: { ...object } };
-      for (const { owner, field } of patchesOf(repository, { overlays, applier }, declaration))
-        reading.notApplied(owner, field, `this patch of ${object.kind} ${object.metadata.name}`);
-    }
-    const text = JSON.stringify(objects);
-    for (const owner of [...overlays, applier]) {
-      const prefix = owner === applier ? ['spec'] : [];
-      for (const field of ['images', 'replicas'].map((name) => [...prefix, name])) {
-        const names = asList(fieldAt(owner.value, field)).map((one) => String(asMap(one).name));
-        if (names.some((name) => text.includes(`"${name}`)))
-          reading.notApplied(owner, field, field.join('.'));
-      }
-    }
-    const variables = new Reading(repository, null, reading.site);
-    const substitution = new Substitution(variables, [route]);
-    const at = () => applier.at(['spec', 'postBuild']);
-    const isChanged = (one: KubeObject) =>
-      !isSwitchedOff({ ...one }) &&
-      leavesOf(one).some(
-        ([, leaf]) => `${leaf}`.includes('${') && substitution.text(`${leaf}`, at) !== leaf,
-      );
-    if (objects.some(isChanged)) {
-      const words =
-        'these variables are not substituted in manifests, so the tested objects may differ from yours';
-      reading.differs(at(), words, variables.inputs);
-    }
-  }
-  return reading;
 }

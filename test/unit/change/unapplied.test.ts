@@ -189,3 +189,68 @@ describe('manifests', { timeout: 60_000 }, () => {
     );
   });
 });
+
+describe('a base below an overlay', { timeout: 60_000 }, () => {
+  const overlay = (more: object = {}) => ({
+    'prod/kustomization.yaml': { resources: ['../app', 'web.yaml'], ...more },
+  });
+  const files = {
+    'app/redis.yaml': server('3'),
+    'app/kustomization.yaml': { resources: ['redis.yaml'] },
+    'prod/web.yaml': dataObject('ConfigMap', 'web', {}),
+    'argo.yaml': application({ source: { path: 'prod' } }),
+    ...overlay(),
+  };
+
+  test.each<[string, Files]>([
+    ["the overlay's replicas", overlay({ replicas: [{ name: 'store', count: 1 }] })],
+    ['the overlay, which drops it', overlay({ resources: ['web.yaml'] })],
+    ["the Application's path", { 'argo.yaml': application({ source: { path: 'other' } }) }],
+    ["Argo CD's overrides", { 'prod/.argocd-source.yaml': { kustomize: { images: ['redis:7'] } } }],
+  ])('is not tested for an edit to %s', (_, edits) =>
+    expectUntested({ manifests: 'app/redis.yaml' }, files, edits),
+  );
+
+  test('is unchanged by an edit to the overlay that concerns another app', async () => {
+    const edits = overlay({ images: [{ name: 'web', newTag: '2' }] });
+    const { reason } = await check({ manifests: 'app/redis.yaml' }, files, edits);
+    expect(reason).toBe('Redis is unchanged');
+  });
+});
+
+describe.skipIf(!hasHelm)('a local chart of an ApplicationSet', { timeout: 60_000 }, () => {
+  const set = (helm: object = {}, folder = 'store') => ({
+    'set.yaml': {
+      apiVersion: 'argoproj.io/v1alpha1',
+      kind: 'ApplicationSet',
+      metadata: { name: 'data' },
+      spec: {
+        generators: [{ list: { elements: [{ folder, site: 'prod' }] } }],
+        template: {
+          spec: {
+            source: {
+              path: '{{.folder}}',
+              helm: { valueFiles: ['../{{.site}}.env.yaml'], ...helm },
+            },
+          },
+        },
+      },
+    },
+  });
+  const files = { ...chart, 'prod.env.yaml': { pods: 3 }, 'dev.env.yaml': { pods: 1 }, ...set() };
+  const ofProduction = { chart: 'store', values: ['prod.env.yaml'] };
+  const parameters = [{ name: 'pods', value: '1' }];
+
+  test("is not tested for an edit to the set's parameters", () =>
+    expectUntested(ofProduction, files, set({ parameters })));
+
+  test('is not tested for an edit to a values file that the plan lacks', () =>
+    expectUntested({ chart: 'store', set: ['pods=3'] }, files, { 'prod.env.yaml': { pods: 1 } }));
+
+  test.each<[string, Files, Files]>([
+    ["another site's values", files, { 'dev.env.yaml': { pods: 2 } }],
+    ['a set for another chart', { ...files, ...set({}, 'web') }, set({ parameters }, 'web')],
+  ])('is unchanged by an edit to %s', async (_, before, edits) => {
+    expect((await check(ofProduction, before, edits)).reason).toBe('Redis is unchanged');
+  });
+});

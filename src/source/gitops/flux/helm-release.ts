@@ -196,6 +196,16 @@ function entryOf(
     reading.remark(position, `${why}; it is optional, and left out`);
     return null;
   }
+  const { site, repository } = reading;
+  const isAstray =
+    site !== null &&
+    reference.routes[0]?.applier &&
+    !Layout.of(repository).sitesOf(data.declaration.file).includes(site);
+  if (item.optional && isAstray) {
+    const why = `${what} is optional, and the site does not deploy it, so it is left out`;
+    reading.differs(position, why, [data.declaration.file, ...(entry.file ? [entry.file] : [])]);
+    return null;
+  }
   const { text, hidden, file } = entry;
   if (text === null) return { why: `${what} ${hidden}` };
   const { declaration } = data;

@@ -14,6 +14,8 @@ export interface Patch {
   /** What it merges, or else the operations of a JSON patch. Neither if its target is unreadable. */
   readonly merge: JsonMap | null;
   readonly operations?: readonly JsonMap[];
+  /** The merge patch may give the object its own name. */
+  readonly renames?: boolean;
   /** The entry of a generator that merges into the object or replaces it. */
   readonly generator?: JsonMap;
   /** What it changes, as JSON pointers. */
@@ -111,6 +113,7 @@ export function patchesOf(repository: Repository, route: Route, object: Declarat
             ...place,
             file,
             merge: isAimed ? merge : null,
+            renames: asMap(asMap(entry).options).allowNameChange === true,
             paths: pathsOf(merge),
           }));
       });
@@ -137,12 +140,14 @@ function documentsIn(text: string): unknown[] {
 }
 
 /** The object after a patch; null for one that deletes it, or that cannot be applied here. */
-export function afterPatch(object: JsonMap, { merge, operations }: Patch): JsonMap | null {
+export function afterPatch(object: JsonMap, { merge, operations, renames }: Patch): JsonMap | null {
   if (merge === null) return operations?.reduce<JsonMap | null>(afterOperation, object) ?? null;
   // The patch's own identity only finds the object.
   const { apiVersion, kind, metadata, ...rest } = merge;
   const { name, namespace, ...marks } = asMap(metadata);
-  return rest.$patch ? null : patched(object, { ...rest, metadata: marks });
+  return rest.$patch
+    ? null
+    : patched(object, { ...rest, metadata: { ...marks, ...(renames && name ? { name } : {}) } });
 }
 
 /** Null for `move`, `copy` and `test`, and for a path that the object lacks. */

@@ -167,3 +167,34 @@ describe('init', () => {
     expect(found).toEqual([{ chart: 'shop/patch.yaml' }, { chart: 'wiki/patch.yaml' }]);
   });
 });
+
+test('a patch may rename the release, and a later patch of the new name is noted', async () => {
+  const renaming = {
+    ...merge('HelmRelease', { spec: { values: { pods: 2 } } }),
+    options: { allowNameChange: true },
+  };
+  const later = { ...setPods, target: { kind: 'HelmRelease', name: 'any' } };
+  const { releaseName, remarks } = await read({
+    'app/kustomization.yaml': { resources: ['release.yaml'], patches: [renaming] },
+    'base/apply.yaml': applier('app', { patches: [later] }),
+  });
+  expect(releaseName).toBe('any');
+  expect(remarks).toMatchObject([
+    { kind: 'not-applied', text: expect.stringContaining('apply.yaml') },
+  ]);
+});
+
+test.each([
+  ['local/more.yaml', undefined, ['not-applied']],
+  ['app/more.yaml', 9, []],
+])('optional values in %s count only if the site deploys them', async (file, extra, kinds) => {
+  const valuesFrom = [{ kind: 'ConfigMap', name: 'more', optional: true }];
+  const resources = ['release.yaml', ...(file.startsWith('app/') ? ['more.yaml'] : [])];
+  const { values, remarks } = await read({
+    'app/release.yaml': release({ valuesFrom }),
+    'app/kustomization.yaml': { resources },
+    [file]: dataObject('ConfigMap', 'more', { 'values.yaml': 'extra: 9' }),
+  });
+  expect(values.extra).toBe(extra);
+  expect(remarks.map(({ kind }) => kind)).toEqual(kinds);
+});
