@@ -35,10 +35,11 @@ import {
   evidenceOfCause,
   expectedAndSeen,
   withCause,
+  withGeneralCause,
   withSharedCause,
 } from './causes/catalogue.ts';
 import { confinementOf, withRefusedConnection } from './causes/confinement.ts';
-import { causeContext } from './causes/context.ts';
+import { type CauseContext, causeContext } from './causes/context.ts';
 import { jointOutages } from './causes/joint-outages.ts';
 import { replicasLeftBehind } from './causes/replicas-left-behind.ts';
 import { diagnosisFor } from './causes/service/diagnosis.ts';
@@ -46,7 +47,7 @@ import { counterAcross } from './counter/across-fault.ts';
 import { withRpo } from './data/durability.ts';
 import { withDiagnostics } from './diagnostics/describe.ts';
 import { finalFindings, finalInput } from './families.ts';
-import { markedAttempts, outageBudget, release, writeFence } from './figures.ts';
+import { fullSyncs, markedAttempts, outageBudget, release, writeFence } from './figures.ts';
 import { withGeneratorTotals } from './generators.ts';
 import { withHeadline } from './headline.ts';
 import { indexEvidence } from './index-evidence.ts';
@@ -233,7 +234,8 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
       ...withRpo(run, record, lost),
       ...writeFence(run, record),
       ...release(run, record),
-      ...counterAcross(run, record, (node) => pods.get(node ?? '')),
+      ...counterAcross(run, record, (node) => pods.get(node ?? ''), totals.lost > 0),
+      ...fullSyncs(run, record),
       verdict: verdictOf(record.id),
     })),
     operations: withGeneratorTotals(run, {
@@ -298,10 +300,12 @@ function explained(
   if (findings.every(({ verdict }) => verdict === 'pass')) return findings;
   const losses = lossEvidence(run, load);
   const accountOf = responsibleFault(run, perFault, rollbacks);
+  const contexts: CauseContext[] = [];
   const all = findings.map((finding, index) => {
     if (finding.verdict === 'pass') return finding;
     const account = accountOf(finding);
     const context = causeContext(finding, { run, account, perFault, findings, losses });
+    contexts[index] = context;
     const isOfRedis = !finding.client && !applicationChecks.includes(finding.id);
     const seen =
       finding.verdict === 'fail' &&
@@ -321,5 +325,8 @@ function explained(
     const diagnostics = (described.diagnostics ?? []).toSpliced(1, 0, ...expectedAndSeen(caused));
     return { ...described, ...(diagnostics.length > 0 && { diagnostics }) };
   });
-  return all.map((finding) => withSharedCause(finding, all));
+  return all.map((finding, index) => {
+    const [shared, context] = [withSharedCause(finding, all), contexts[index]];
+    return context ? withGeneralCause(shared, context) : shared;
+  });
 }

@@ -18,7 +18,7 @@ import { survivingGaps } from './availability/outage/surviving-gaps.ts';
 import { fencedAfterMs } from './data/fence.ts';
 import { applies } from './expectations.ts';
 import type { OpIndex } from './history.ts';
-import type { RunIndex } from './run-index.ts';
+import { ofKind, type RunIndex } from './run-index.ts';
 
 /**
  * The figures of the marked attempts and of the others; null when none is marked. One outage in
@@ -110,4 +110,22 @@ export function release(run: RunIndex, { id }: FaultRecord): Pick<FaultRecord, '
   const fault = run.faults.find((one) => one.id === id);
   if (!fault?.held || fault.releaseUs === null || traitsOf(fault).ends !== 'exit') return {};
   return { releasedMs: Math.round(fault.releaseUs / 1000) };
+}
+
+/** For a victim that is a replica afterwards: the full syncs that its master served meanwhile. */
+export function fullSyncs(
+  { events, faults }: RunIndex,
+  { id, target }: FaultRecord,
+): Pick<FaultRecord, 'fullSyncs'> {
+  const profiles = ofKind(events, 'server-profile').filter(({ faultId }) => faultId === id);
+  const after = profiles.filter(({ stage }) => stage === 'after');
+  const replica = after.find(({ pod, master }) => pod === target.pod && !master);
+  const master = after.find((one) => one.master && one.shard === replica?.shard);
+  if (!master) return {};
+  const before = profiles.find(({ stage, runId }) => stage === 'before' && runId === master.runId);
+  const views = faults.find((one) => one.id === id)?.before.views.values() ?? [];
+  // Without a first reading, the count of a server that ran already may be of any age.
+  if (!before && [...views].some(({ server }) => server?.runId === master.runId)) return {};
+  const count = (master.fullSyncs ?? 0) - (before?.fullSyncs ?? 0);
+  return count > 0 ? { fullSyncs: { master: master.pod, count } } : {};
 }

@@ -55,6 +55,20 @@ export function lastLines(log: string, hide?: Hide): readonly string[] {
   return shortened(distinct(linesOf(log).slice(-maxTailLines)).slice(-maxEarlierLines), hide);
 }
 
+const maxAddedLines = 4;
+
+/** The last messages that a log gained, in any words. Those that it had before come second. */
+export function addedLines(log: string, earlier: string, hide?: Hide): readonly string[] {
+  const all = linesOf(log);
+  const before = linesOf(earlier);
+  // A rotated log no longer begins with the earlier one, but may still have its last line.
+  const from = log.startsWith(earlier) ? before.length : all.lastIndexOf(before.at(-1) ?? '') + 1;
+  const added = distinct(all.slice(from));
+  const usual = new Set(before.map(gistOf));
+  const unusual = added.filter((line) => !usual.has(gistOf(line)));
+  return shortened((unusual.length > 0 ? unusual : added).slice(-maxAddedLines), hide);
+}
+
 /**
  * The configuration lines that made Redis 8 exit. It keeps an unknown directive for a module, and
  * lists those that none took. They are sorted here, because its order differs from start to start.

@@ -37,7 +37,7 @@ type Kept =
   | 'cronJob' | 'dataClaim' | 'delivered' | 'dialled' | 'diskMyselfIp' | 'drawn' | 'entries'
   | 'expected' | 'faultId' | 'fields' | 'file' | 'fileVariable' | 'finalizers' | 'flags' | 'folder'
   | 'formerly' | 'formingJobs' | 'functionLibraries' | 'hops' | 'host' | 'id' | 'image' | 'imageDigest' | 'info' | 'instance' | 'ip'
-  | 'ips' | 'jobs' | 'key' | 'kind' | 'lastEntry' | 'lateFiles' | 'line' | 'link' | 'master'
+  | 'ips' | 'jobs' | 'key' | 'kind' | 'lastEntry' | 'lateFiles' | 'line' | 'link' | 'managers' | 'master'
   | 'masterHost' | 'masterId' | 'masterLinkStatus' | 'masterName' | 'masters' | 'maxmemoryPolicy' | 'members'
   | 'minAvailable' | 'modules' | 'monitoredServices' | 'movedTo' | 'myId' | 'name' | 'names' | 'namespace' | 'node' | 'nodeId' | 'nodeName'
   | 'notRestarted' | 'object' | 'of' | 'oldMaster' | 'orderlyRun' | 'otherwise' | 'outdated' | 'own' | 'owner' | 'path'

@@ -29,9 +29,12 @@ export function causesOf(report: Report): readonly Cause[] {
   const shown = failed.length > 0 ? failed : deciding;
   const all = grouped(shown, report);
   const isGuessed = ({ checks: [first] }: Cause) => first !== undefined && isGuess(first);
-  const isShown = ({ checks: [first] }: Cause) => first?.cause !== undefined && !isGuess(first);
+  const isGeneral = ({ checks: [first] }: Cause) => first?.cause?.isGeneral === true;
+  const isExact = (one: Cause) => one.checks[0]?.cause !== undefined && !isGeneral(one);
+  const isShown = (one: Cause) => isExact(one) && !isGuessed(one);
   // A short output has only the first cause.
-  const causes = all.some(isShown) ? all.toSorted((a, b) => +isGuessed(a) - +isGuessed(b)) : all;
+  const sure = all.some(isShown) ? all.toSorted((a, b) => +isGuessed(a) - +isGuessed(b)) : all;
+  const causes = all.some(isExact) ? sure.toSorted((a, b) => +isGeneral(a) - +isGeneral(b)) : sure;
   const excused = checks.filter(({ verdict, expectedRed }) => verdict !== 'pass' && expectedRed);
   const expected = grouped(excused, report).map(
     ({ text, checks }): Cause => ({

@@ -22,6 +22,7 @@ import { monitoredHosts, serviceHosts } from './routes/peer-names.ts';
 import { supportingWorkloads } from './select/supporting-workloads.ts';
 import { factsOf } from './server/facts.ts';
 import { likelyNumber } from './server/likely.ts';
+import { managementIn } from './server/management.ts';
 import { evictionPolicy, persistenceOf } from './server/persistence.ts';
 import { mayRepair } from './server/repairs.ts';
 import { dataFolderOf, namesMaster, type Server, settingValue } from './server/server.ts';
@@ -127,7 +128,12 @@ export function declaredFacts(setup: Declared): DeclaredFacts {
   const hasJob = setup.objects.some(({ kind }) => kind === 'Job');
   const servers = serversUnderTest(setup);
   const jobs = hasJob ? formingJobs(servers, setup.objects) : [];
+  const managementOf = managementIn(setup.objects, servers);
+  const managers = new Set(
+    servers.map(managementOf).flatMap((one) => [...one.managers(), ...one.operators()]),
+  );
   return {
+    ...(managers.size > 0 && { managers: [...managers].map(({ metadata }) => metadata.name) }),
     workloads: setup.objects
       .filter(isWorkload)
       .map((one) => ({ name: one.metadata.name, has: featuresOf(one) })),

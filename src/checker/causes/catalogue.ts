@@ -1,4 +1,5 @@
 /** Lists the known causes, and finds the one that explains a failure. */
+import { replacementHint } from '../../model/text/manual-link.ts';
 import type { Diagnostic, Finding } from '../../model/verdict/finding.ts';
 import { type Fix, noFix } from '../../model/verdict/fix.ts';
 import { applicationChecks } from '../../model/verdict/subject.ts';
@@ -15,6 +16,7 @@ import { duplicateCauses } from './data/duplicates.ts';
 import { causesOfLoss } from './data/loss-causes.ts';
 import { restoreCauses } from './data/restore.ts';
 import { writeLossCauses } from './data/write-loss.ts';
+import { generalCauseOf, generalCauses } from './general.ts';
 import { crashBehind } from './lifecycle/crashes.ts';
 import { formingCauses } from './lifecycle/forming.ts';
 import { missingRestartCauses } from './lifecycle/missing-restart.ts';
@@ -76,6 +78,7 @@ const entries = [
   ...duplicateCauses,
   ...securityAndMetricsCauses,
   ...workloadCauses,
+  ...generalCauses,
 ] as const;
 
 export type CauseId = (typeof entries)[number]['id'];
@@ -179,6 +182,21 @@ export function withCause(given: Finding, context: CauseContext): Finding {
     explanation,
     fix,
   };
+}
+
+/** Gives a violation that is still unexplained its general cause. No verdict depends on one. */
+export function withGeneralCause(finding: Finding, context: CauseContext): Finding {
+  const { verdict, symptoms = [], observed } = finding;
+  const general =
+    verdict === 'fail' && !finding.cause && generalCauseOf(symptoms, observed, context);
+  if (!general) return finding;
+  const { cause, explanation } = general;
+  const own = fixOf(cause.fix, context);
+  const mayReplace = context.isHandWritten && context.topologyVariant;
+  const fix = mayReplace ? { ...own, summary: `${own.summary}; ${replacementHint}` } : own;
+  const why = `${explanation}. ${fix.summary}`;
+  const id = cause.id;
+  return { ...finding, cause: { id, confidence: 'shown', isGeneral: true }, why, explanation, fix };
 }
 
 /** What the failure's cause has seen. It stays when a later step makes the finding inconclusive. */

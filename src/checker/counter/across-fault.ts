@@ -15,11 +15,13 @@ const maxOverlap = 16;
 /**
  * Left out unless a key of the victim's shard had acknowledged values on both sides.
  * @param podOf the pod of the server that acknowledges writes under this id
+ * @param hasLoss the run lost writes, so a step back matters more than the first change of master
  */
 export function counterAcross(
   run: RunIndex,
   { id, target }: FaultRecord,
   podOf: (node: string | undefined) => string | undefined,
+  hasLoss = false,
 ): Pick<FaultRecord, 'counter'> {
   const { history, keys } = run;
   const [fault, shard] = [run.faults.find((one) => one.id === id), masteredShard(target)];
@@ -51,5 +53,25 @@ export function counterAcross(
     return { value: pick(...own.map((index) => history.value[index] ?? 0)), ...(pod && { pod }) };
   };
   const before = side(turn - 1, turn - maxOverlap, Math.max);
-  return { counter: { key, before, after: side(turn, turn, Math.min) } };
+  const after = side(turn, turn, Math.min);
+  const drop = hasLoss && after.value > before.value && firstDrop(history, writes);
+  if (!drop) return { counter: { key, before, after } };
+  const sideOf = (index: OpIndex) => {
+    const pod = podOf(acknowledgedBy(history, index));
+    return { value: history.value[index] ?? 0, ...(pod && { pod }) };
+  };
+  return { counter: { key, before: sideOf(drop[0]), after: sideOf(drop[1]) } };
+}
+
+/** The highest write so far, and the first that began after its answer and got a lower value. */
+function firstDrop(
+  { value, startUs, endUs }: RunIndex['history'],
+  writes: readonly OpIndex[],
+): readonly [OpIndex, OpIndex] | null {
+  let highest = writes[0] ?? 0;
+  for (const index of writes) {
+    if ((value[index] ?? 0) >= (value[highest] ?? 0)) highest = index;
+    else if ((startUs[index] ?? 0) > (endUs[highest] ?? 0)) return [highest, index];
+  }
+  return null;
 }

@@ -16,6 +16,7 @@ import { startRefusal, syncRefusal } from './server-log.ts';
 
 /** The limit per kind of diagnostic. The report folder has every log. */
 const maxEntries = 4;
+const maxManagers = 2;
 const maxNames = 3;
 const maxErrors = 6;
 
@@ -29,9 +30,12 @@ export function withDiagnostics(
   leading: readonly Diagnostic[] = [],
 ): Finding {
   const { exits, blocked, syncs, errors, addresses, repeats = [], refusedPeers = [] } = diagnosis;
-  const loads = finding.failsForLoss ? (diagnosis.loads ?? []) : [];
-  // Every failover raises some error counts, so they say nothing about a doubt.
-  const isUnserved = finding.verdict === 'fail' && checkTraits[finding.id].aboutService;
+  const isFailed = finding.verdict === 'fail';
+  const { loads = [], managers = [], denials = [] } = isFailed ? diagnosis : {};
+  const ofLoads = ofPods('load', 'logged this while it loaded its data', loads);
+  const { aboutService, breaks } = checkTraits[finding.id];
+  // Every failover raises some error counts, so they say nothing about a doubt or lost data.
+  const needsErrors = isFailed && (aboutService || (!finding.cause && breaks !== 'data'));
   const quoted = new Set([...exits, ...blocked].flatMap(({ lines }) => lines));
   const otherSyncs = syncs.filter(({ lines }) => !lines.every((line) => quoted.has(line)));
   const exited = (some: readonly ContainerExit[]) =>
@@ -48,16 +52,19 @@ export function withDiagnostics(
   );
   const diagnostics = [
     ...leading,
-    ...ofPods('load', 'logged this while it loaded its data', loads),
+    ...(finding.failsForLoss ? ofLoads : []),
     ...ofPods('blocked', "refuses a peer's certificate", refusedPeers).slice(0, 1),
     ...exited(exits.filter(isOfServer).toSorted((a, b) => exitRank(a) - exitRank(b))),
     ...unsynced(otherSyncs.filter(({ lines }) => syncRefusal(lines))),
+    ...ofPods('manager', 'logged this since the fault', managers).slice(0, maxManagers),
     ...waiting(blocked.filter(isOfServer)),
+    ...(denials.length > 0 ? [ofDenials(denials)] : []),
     ...exited(exits.filter((one) => !isOfServer(one))),
     ...waiting(blocked.filter((one) => !isOfServer(one))),
-    ...(finding.verdict === 'fail' ? ofRepeats(lasting) : []),
+    ...(isFailed ? ofRepeats(lasting) : []),
     ...unsynced(otherSyncs.filter(({ lines }) => !syncRefusal(lines))),
-    ...(isUnserved && errors.length > 0 ? [ofErrors(errors)] : []),
+    ...(needsErrors && errors.length > 0 ? [ofErrors(errors)] : []),
+    ...(finding.failsForLoss ? [] : ofLoads),
     ...addresses.slice(0, maxEntries).map(ofAddress),
   ];
   return diagnostics.length === 0 ? finding : { ...finding, diagnostics };
@@ -189,6 +196,10 @@ function ofErrors(errors: readonly CountedError[]): Diagnostic {
       "Redis counted these errors since the fault (INFO errorstats, with this tool's probes)",
     lines: more > 0 ? [...lines.slice(0, maxErrors), `and ${more} rarer`] : lines,
   };
+}
+
+function ofDenials(lines: readonly string[]): Diagnostic {
+  return { kind: 'errors', summary: 'Redis refused this since the fault (ACL LOG)', lines };
 }
 
 function ofAddress({ address, by, error }: ForeignAddress): Diagnostic {

@@ -4,7 +4,7 @@ import type { WorldState } from '../../topology/state.ts';
 import { during, type IndexedFault, ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { blockedStarts, containerExits } from './pods.ts';
 import { repeatedErrorsIn } from './repeated-errors.ts';
-import { countedErrors, failedSyncs, foreignAddresses } from './servers.ts';
+import { countedErrors, denialsAfter, failedSyncs, foreignAddresses } from './servers.ts';
 
 const known = new WeakMap<IndexedFault | RunIndex, Diagnosis>();
 
@@ -24,6 +24,7 @@ function diagnosisOf(run: RunIndex, fault: IndexedFault | null): Diagnosis {
   const period = { fault, world, events, isExisting: run.plan.setup.existing === true };
   const watched = new Set(ofKind(run.events, 'pod').map(({ pod }) => pod.uid));
   const excerpts = ofKind(events, 'log-excerpt');
+  const ofManagers = excerpts.filter(({ about }) => about === 'manager');
   return {
     exits: containerExits(period),
     blocked: blockedStarts(period),
@@ -32,6 +33,12 @@ function diagnosisOf(run: RunIndex, fault: IndexedFault | null): Diagnosis {
     addresses: foreignAddresses(world),
     repeats: repeatedErrorsIn(world, events, watched),
     loads: excerpts.filter(({ about }) => about === 'load'),
+    // A container's first reading is the nearest to the fault.
+    managers: ofManagers.filter(
+      (one) =>
+        one === ofManagers.find((it) => it.uid === one.uid && it.container === one.container),
+    ),
+    denials: fault ? denialsAfter(run.events, fault) : [],
     refusedPeers: excerpts.filter(({ about }) => about === 'identity'),
     deniesHello: ofKind(events, 'hello-denied').map(({ pod }) => pod),
   };

@@ -66,6 +66,27 @@ export function countedErrors(
   return summed(rises);
 }
 
+const maxDenials = 3;
+
+/** The entries of ACL LOG that a fault's span added to, a sentence each. */
+export function denialsAfter(events: readonly RunEvent[], fault: IndexedFault): readonly string[] {
+  const profiles = ofKind(events, 'server-profile').filter(({ faultId }) => faultId === fault.id);
+  const ranBefore = [...fault.before.views.values()].map(({ server }) => server?.runId);
+  const rises = profiles.flatMap(({ stage, pod, runId, denials = [] }) => {
+    const before = profiles.find((one) => one.stage === 'before' && one.runId === runId);
+    if (stage !== 'after' || (!before && ranBefore.includes(runId))) return [];
+    const earlier = (before?.denials ?? []).map(({ text, count }) => ({ text, count: -count }));
+    return [...Map.groupBy([...denials, ...earlier], ({ text }) => text)].map(([name, same]) => ({
+      name,
+      pod,
+      count: same.reduce((sum, { count }) => sum + count, 0),
+    }));
+  });
+  return summed(rises)
+    .slice(0, maxDenials)
+    .map(({ name, pods }) => `${pods.join(', ')} denied ${name}`);
+}
+
 /** The refusals that the servers counted from their last reading before a period to the last in it. */
 export function countedRefusals(
   { events, plan }: Pick<RunIndex, 'events' | 'plan'>,

@@ -58,8 +58,7 @@ export function lossLines(loss: Loss): string[] {
   if (!successor) return seenLines(fault, lines);
   const { fromUs, followed } = successor;
   const unsynced = followed && isFromFiles(loss) ? ' before it had synced' : '';
-  const lacking = fromUs > firstUs ? ', without those writes' : '';
-  lines.push({ atUs: fromUs, text: roleText(successor) + unsynced + lacking });
+  lines.push({ atUs: fromUs, text: roleText(successor) + unsynced });
   const copies = (isFromFiles(loss) ? survivors : []).flatMap(({ pod, syncsUs }) => {
     const atUs = syncsUs.find((us) => us >= fromUs && us <= fault.endUs);
     return atUs === undefined ? [] : { pod, atUs };

@@ -240,7 +240,7 @@ const entries = {
     detect: hooksWithoutHandover,
     fix: {
       summary:
-        "Run the hook with tracing (set -x) on a test master: it may exit early, as over a variable that is not set, or ignore an error reply; if the hook is from another party's chart, try a newer version",
+        "If a server denied the hook's command, allow it in the ACL of that user; otherwise run the hook with tracing (set -x) on a test master: it may exit early, as over a variable that is not set, or ignore an error reply; if the hook is from another party's chart, try a newer version",
       at: ['server-pre-stop-hook', ...inWorkload],
     },
   },

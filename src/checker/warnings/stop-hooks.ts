@@ -1,6 +1,7 @@
 import { isGraceful, traitsOf } from '../../fault/catalogue.ts';
 import { missedHandover, type UsedUpGrace, usedUpGrace } from '../availability/graceful-stop.ts';
 import { isHandoverOf } from '../availability/timeline.ts';
+import { denialsAfter } from '../diagnostics/servers.ts';
 import { ofKind, type RunIndex } from '../run-index.ts';
 
 /** The preStop hooks that failed when a fault told their pod to stop, with what they printed. */
@@ -85,9 +86,11 @@ export function hooksWithoutHandover(run: RunIndex) {
     const [target] = fault.targets;
     const missed = target && missedHandover(run, fault, target);
     if (!target || !missed || missed.hasFailed) return [];
+    const denials = denialsAfter(run.events, fault);
+    // The terminal cuts a long message, so a denial comes early.
+    const denied = denials.length > 0 ? `After the fault, ${denials.join('; ')}. ` : '';
     return {
-      message:
-        "The master's preStop hook has a failover command, but no failover was seen to begin, so a planned stop interrupts writes as a crash does",
+      message: `${denied}The master's preStop hook has a failover command, but no failover was seen to begin, so a planned stop interrupts writes as a crash does`,
       evidence: [
         `during fault ${fault.id}, ${target.pod}/${missed.container} ran its hook and handed nothing over, although ${missed.replica} was in sync`,
       ],

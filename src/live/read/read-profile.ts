@@ -19,6 +19,8 @@ export type ServerAnswers = Omit<
 > & {
   /** The path of a snapshot that the server may have passed over. It is not stored. */
   readonly suspectPath: string | null;
+  /** ACL LOG as it is, where a user's name may be a mistyped password. It is not stored. */
+  readonly aclLog: readonly ReadonlyMap<unknown, unknown>[];
 };
 
 /**
@@ -50,6 +52,7 @@ export async function readProfile(
   const calls = stats?.ok ? parseInfo(String(stats.reply)).get('commandstats') : undefined;
   const times = calls ? commandTimes(calls, listIn(slowLog) ?? []) : [];
   const failures = persistenceFailures(fields);
+  const fullSyncs = Number(fields.get('sync_full'));
   return {
     runId,
     version,
@@ -58,6 +61,8 @@ export async function readProfile(
     modules: namesIn(modules, 'name'),
     functionLibraries: namesIn(libraries, 'library_name'),
     rejectedUsers: namesIn(aclLog, 'username') ?? [],
+    aclLog: entriesIn(aclLog) ?? [],
+    ...(fullSyncs > 0 && { fullSyncs }),
     oomErrors: errorCounts.OOM ?? 0,
     ...(Object.keys(errorCounts).length > 0 && { errorCounts }),
     ...(times.length > 0 && { commandTimes: times }),
@@ -110,13 +115,17 @@ function listIn(answer: AskReply | undefined): readonly unknown[] | null {
   return answer?.ok && Array.isArray(answer.reply) ? answer.reply : null;
 }
 
-/** The distinct values of one field in a list of `[field, value, …]` entries. */
-export function namesIn(answer: AskReply | undefined, field: string): readonly string[] | null {
-  const names = listIn(answer)?.flatMap((entry) => {
+/** A list of `[field, value, …]` entries. */
+function entriesIn(answer: AskReply | undefined): ReadonlyMap<unknown, unknown>[] | undefined {
+  return listIn(answer)?.map((entry) => {
     const pairs: readonly unknown[] = Array.isArray(entry) ? entry : [];
-    const at = pairs.findIndex((name, index) => index % 2 === 0 && name === field);
-    return at < 0 ? [] : [String(pairs[at + 1])];
+    return new Map(pairs.flatMap((name, at) => (at % 2 === 0 ? [[name, pairs[at + 1]]] : [])));
   });
+}
+
+/** The distinct values of one field in such a list. */
+export function namesIn(answer: AskReply | undefined, field: string): readonly string[] | null {
+  const names = entriesIn(answer)?.flatMap((one) => (one.has(field) ? String(one.get(field)) : []));
   return names ? [...new Set(names)].sort() : null;
 }
 

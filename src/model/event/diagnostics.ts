@@ -58,8 +58,9 @@ interface LogExcerptEvent {
    * `own-exit`: why it failed at the event's time, for a pod that may be gone by the end.
    * `other-exit`: its last lines when another container of the pod exited, at the event's time.
    * `load`: warnings while it loaded its files. `identity`: a Sentinel refused a peer's certificate.
+   * `manager`: what a manager of the servers logged since its log was last read.
    */
-  readonly about: 'exit' | 'sync' | 'load' | 'identity' | 'own-exit' | 'other-exit';
+  readonly about: 'exit' | 'sync' | 'load' | 'identity' | 'manager' | 'own-exit' | 'other-exit';
   readonly pod: string;
   readonly uid: string;
   readonly container: string;

@@ -70,6 +70,8 @@ export interface DeclaredFacts {
   readonly blockedJobs?: readonly BlockedLink[];
   /** The names of the Jobs that form the set-up. Old versions did not record it. */
   readonly formingJobs?: readonly string[];
+  /** The names of the other workloads that administer the servers; left out without any. */
+  readonly managers?: readonly string[];
   /**
    * Whether a sidecar, hook, probe, CronJob or background script may change a running server. Old
    * versions did not record it.

@@ -20,6 +20,10 @@ export interface ServerProfileEvent {
   readonly functionLibraries: readonly string[] | null;
   /** The users in ACL LOG. Only names that some server has, because a typo may be a password. */
   readonly rejectedUsers: readonly string[];
+  /** The entries of ACL LOG, without the observer's. Left out when there are none, and by old versions. */
+  readonly denials?: readonly { readonly text: string; readonly count: number }[];
+  /** The full syncs that it has served since its start (INFO sync_full). Left out for none. */
+  readonly fullSyncs?: number;
   /** Commands that it rejected with OOM since its start. */
   readonly oomErrors: number;
   /** INFO errorstats by error prefix. Left out when it has none, and by old versions. */

@@ -156,6 +156,15 @@ export const fault = object('One victim of one fault', {
       after: counterSide('The first value after that'),
     }),
   ),
+  fullSyncs: optional(
+    object(
+      'For a victim that returned as a replica: the full syncs that its master served, if any',
+      {
+        master: text('The pod of that master'),
+        count: count('The rise of its sync_full, number'),
+      },
+    ),
+  ),
   survivingGap: optional(
     object(
       'The fault’s longest gap between surviving writes; left out unless it has lost writes in it',

@@ -24,8 +24,8 @@ export const warning = object('A risk that the run saw but did not provoke', {
 
 const diagnostic = object('Something that Redis or Kubernetes said', {
   kind: oneOf(
-    ['exit', 'blocked', 'sync', 'errors', 'address', 'repeated', 'load', 'expected'],
-    'A container exited; a start or a connection is blocked; a sync failed; Redis counted errors, or a proxy logged them; an announced address belongs to no pod; a container repeated an error; a server warned while it loaded its data; what was expected and seen, where no fix is known',
+    ['exit', 'blocked', 'sync', 'errors', 'address', 'repeated', 'load', 'manager', 'expected'],
+    'A container exited; a start or a connection is blocked; a sync failed; Redis counted errors, or a proxy logged them; an announced address belongs to no pod; a container repeated an error; a server warned while it loaded its data; a manager of the servers logged something; what was expected and seen, where no fix is known',
   ),
   summary: text('What happened to whom'),
   lines: list(text('A line without secrets'), 'Log lines, Kubernetes Events or counts'),
@@ -81,6 +81,7 @@ export const finding = object('What one check found', {
       confidence: optional(
         oneOf(['shown', 'guess'], 'Whether the evidence shows the cause, or merely fits it'),
       ),
+      isGeneral: optional(flag('No known mechanism fits, so the cause says only what was seen')),
       toDecide: optional(text('For a guess: what would decide')),
       server: optional(
         object('The one container that it is about; left out for most causes', {

@@ -13,6 +13,10 @@ export interface Diagnosis {
   readonly repeats?: readonly RepeatedError[];
   /** The warnings of servers while they loaded their files. */
   readonly loads?: readonly PodLines[];
+  /** What the managers of the servers logged since the fault. */
+  readonly managers?: readonly PodLines[];
+  /** What the servers' ACLs denied since the fault, a sentence each. */
+  readonly denials?: readonly string[];
   /** The Sentinels that have refused a peer's certificate. */
   readonly refusedPeers?: readonly PodLines[];
   /** The pods whose servers have denied the Sentinels their channel. */

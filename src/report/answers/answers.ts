@@ -103,7 +103,10 @@ export function answers(report: Report, lastTime: Comparison | null): readonly A
 
 /** The answers of a first screen. A pass shows the comparison with the last run only if it is worse. */
 export function keyAnswers(report: Report, lastTime: Comparison | null): readonly Answer[] {
-  const counter = counterAnswer(report.faults);
+  const counter = counterAnswer(
+    report.faults,
+    report.operations.lost > 0 || report.checks.some((one) => one.failsForLoss),
+  );
   return answers(report, lastTime)
     .filter(({ topic, tone }) => topic !== 'trend' || tone === 'bad' || report.verdict !== 'pass')
     .flatMap((one): Answer[] =>

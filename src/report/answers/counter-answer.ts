@@ -4,7 +4,11 @@ import { amount } from './tally.ts';
 
 type Counter = NonNullable<FaultRecord['counter']>;
 
-export function counterText({ key, before, after }: Counter): { answer: string; more: string } {
+/** @param isWhole no write was lost, which two values alone cannot show */
+export function counterText(
+  { key, before, after }: Counter,
+  isWhole = false,
+): { answer: string; more: string } {
   const [old, next] = [before.pod, after.pod];
   const where =
     old && next && old !== next
@@ -12,7 +16,7 @@ export function counterText({ key, before, after }: Counter): { answer: string; 
       : `across the fault${old && next ? `, on ${old}` : ''}`;
   // The name of a key that the run made up tells a reader nothing.
   const name = key.startsWith('rkc:') ? "the load's counter" : key;
-  const turn = after.value > before.value ? 'went on' : 'went back';
+  const turn = after.value <= before.value ? 'went back' : isWhole ? 'went on' : 'rose';
   return {
     answer: `${amount(before.value)} → ${amount(after.value)}`,
     more: `${name} ${turn} ${where}`,
@@ -22,11 +26,14 @@ export function counterText({ key, before, after }: Counter): { answer: string; 
 /** Of several faults, the first in which the counter went back, or else the first of all. */
 export function counterAnswer(
   faults: readonly FaultRecord[],
+  hasLoss: boolean,
 ): ReturnType<typeof counterText> | null {
   const all = faults.flatMap(({ id, counter }) => (counter ? { id, ...counter } : []));
   const shown = all.find(({ before, after }) => after.value <= before.value) ?? all[0];
   if (!shown) return null;
-  const { answer, more } = counterText(shown);
+  const { answer, more: turn } = counterText(shown, !hasLoss);
+  const hidesLoss = hasLoss && shown.after.value > shown.before.value;
+  const more = hidesLoss ? `${turn}; these two values do not show the loss` : turn;
   return {
     answer,
     more: faults.some(({ id }) => id !== shown.id) ? `${more} (${shown.id})` : more,

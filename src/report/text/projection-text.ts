@@ -7,6 +7,7 @@ import {
   standInCaveat,
 } from '../../model/report.ts';
 import { formatBytes } from '../../model/size.ts';
+import { quantity } from '../../model/text/quantity.ts';
 import { crashNotes } from './crash-text.ts';
 import { notJudgedLines } from './not-judged-text.ts';
 import { killReturnLines, unaimedLines } from './return-text.ts';
@@ -31,8 +32,20 @@ export function noteSections(report: Report): readonly NoteSection[] {
     },
     ...beyondTheRun(report),
     { title: 'Crash', lines: crashNotes(report) },
+    { title: 'Full sync', lines: fullSyncLines(report) },
     secondRunNote(report),
   ].filter(({ lines }) => lines.length > 0);
+}
+
+function fullSyncLines({ faults }: Report): readonly string[] {
+  const synced = faults.filter(({ fullSyncs }) => fullSyncs);
+  const [first] = synced;
+  if (!first?.fullSyncs) return [];
+  const { master, count } = first.fullSyncs;
+  const others = [...new Set(synced.map(({ id }) => id))].slice(1);
+  return [
+    `${first.target.pod} returned as a replica in ${first.id}, and its master ${master} served ${quantity(count, 'full sync')} (INFO sync_full), which copies all its data${others.length > 0 ? `; likewise in ${quantity(others.length, 'other fault')}` : ''}`,
+  ];
 }
 
 const secondRunNotes = {

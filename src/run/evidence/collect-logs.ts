@@ -10,6 +10,7 @@ import {
   type ExcerptContext,
   exitExcerpts,
   kubeWarnings,
+  managerExcerpts,
   repeatedErrorEvents,
   runningExcerpts,
   syncExcerpts,
@@ -93,9 +94,10 @@ export async function keepLogsBeforeFault(
   };
 }
 
-const ofRunning: typeof repeatedErrorEvents = (...given) => [
+const ofRunning: typeof managerExcerpts = (...given) => [
   ...repeatedErrorEvents(...given),
   ...runningExcerpts(...given),
+  ...managerExcerpts(...given),
 ];
 
 async function readUnderLoad(context: LogContext) {

@@ -1,10 +1,12 @@
 import {
+  addedLines,
   exitLines,
   identityLines,
   loadLines,
   repeatedErrors,
   syncLines,
 } from '../../expectations/log-lines.ts';
+import { cachedByObject } from '../../model/collections.ts';
 import type { DiagnosticEvent } from '../../model/event/diagnostics.ts';
 import type { RunEvent } from '../../model/event.ts';
 import {
@@ -111,6 +113,34 @@ export function runningExcerpts(
 /** Logs are also read under load, so only this much of each one's end is searched. */
 const maxSearchedChars = 100_000;
 
+/** The end of each manager's log when a run last read it. */
+const lastRead = cachedByObject((_: ExcerptContext['recorder']) => new Map<string, string>());
+
+/** What the managers have logged since the last call. An operator may run outside the watched pods. */
+export function managerExcerpts(
+  { recorder, redact }: Pick<ExcerptContext, 'recorder' | 'redact'>,
+  logs: readonly ContainerLog[],
+  events: readonly RunEvent[],
+): readonly DiagnosticEvent[] {
+  const managers = events.findLast((one) => one.kind === 'places')?.declared?.managers ?? [];
+  const watched = new Set(events.flatMap((one) => (one.kind === 'pod' ? one.pod.uid : [])));
+  const hasFault = events.some(({ kind }) => kind === 'fault');
+  return logs.flatMap((log) => {
+    if (log.previous || !('text' in log)) return [];
+    const { pod, container, text } = log;
+    // A CronJob's name is that of its Jobs without their number.
+    const names = [workloadOf(pod), workloadOf(pod).replace(/-\d{8,}$/, '')];
+    const isWatched = watched.has(pod.uid) || recorder.world.pods.has(pod.uid);
+    if (isWatched && !names.some((name) => managers.includes(name))) return [];
+    const key = `${pod.uid}/${container}`;
+    const earlier = lastRead(recorder).get(key) ?? '';
+    const end = text.slice(text.lastIndexOf('\n', text.length - maxSearchedChars) + 1);
+    lastRead(recorder).set(key, end);
+    const lines = hasFault ? addedLines(end, earlier, redact) : [];
+    return lines.length === 0 ? [] : excerpt('manager', pod, container, lines);
+  });
+}
+
 /** The errors that each container has repeated since those in `events`. */
 export function repeatedErrorEvents(
   { redact }: Pick<ExcerptContext, 'redact'>,
@@ -140,7 +170,7 @@ export function repeatedErrorEvents(
 }
 
 function excerpt(
-  about: 'exit' | 'sync' | 'load' | 'identity',
+  about: 'exit' | 'sync' | 'load' | 'identity' | 'manager',
   { name, uid }: PodState,
   container: string,
   lines: readonly string[],

@@ -51,9 +51,14 @@ export async function recordProfiles(
       (one?.users ?? []).map(({ name }) => redact(name)),
     ),
   );
+  const ownIps = [...recorder.world.pods.values()].flatMap(({ part, pod }) =>
+    part === 'observer' ? pod.ips : [],
+  );
   for (const [index, { server, shard, master }] of members.entries()) {
-    const answer = answers[index];
-    if (!answer) continue;
+    const read = answers[index];
+    if (!read) continue;
+    const { aclLog, ...answer } = read;
+    const denials = denialsIn(aclLog, ownIps, (name) => knownUsers.has(redact(name)));
     recorder.record({
       kind: 'server-profile',
       stage,
@@ -64,9 +69,30 @@ export async function recordProfiles(
       ...answer,
       users: answer.users?.map((user) => ({ ...user, name: redact(user.name) })) ?? null,
       rejectedUsers: answer.rejectedUsers.map(redact).filter((name) => knownUsers.has(name)),
+      ...(denials.length > 0 && { denials }),
       container: limitsOf(context, pods ?? [], claims ?? [], server, answer.settings.dir),
     });
   }
+}
+
+/** Names no key or channel, which may be a user's data, and no unknown user, which may be a password. */
+export function denialsIn(
+  aclLog: ServerAnswers['aclLog'],
+  ownIps: readonly string[],
+  isKnown: (user: string) => boolean,
+): NonNullable<ServerProfileEvent['denials']> {
+  return aclLog.flatMap((entry) => {
+    const field = (name: string) => String(entry.get(name));
+    const from = /\baddr=\[?(\S+?)\]?:\d+ /.exec(field('client-info'))?.[1] ?? '';
+    if (ownIps.includes(from)) return [];
+    const [reason, user] = [field('reason'), field('username')];
+    const what =
+      reason === 'command'
+        ? `the command ${field('object')}`
+        : `a ${reason === 'auth' ? 'login' : reason}`;
+    const text = `${what} to ${isKnown(user) ? `the user ${user}` : 'an unknown user'}`;
+    return { text, count: Number(entry.get('count')) || 1 };
+  });
 }
 
 /** A master's snapshot is read once for each start. A run that only looks starts nothing in a pod. */

@@ -16,6 +16,8 @@ export const repairCommands = {
 export interface Management {
   /** The workloads without a server that administer this one. A Job, which runs once, is none. */
   managers(): readonly KubeObject[];
+  /** Where an operator owns the server, the supporting workloads, since any may be that operator. */
+  operators(): readonly KubeObject[];
   /** Whether any pod may send the command. An operator's image hides what it sends, so it may. */
   maySend(command: keyof typeof repairCommands): boolean;
 }
@@ -29,10 +31,10 @@ export function managementIn(
   const textsOf = (workload: KubeObject) => podTexts(indexOf(objects), workload);
   const names = (sender: KubeObject, some: readonly KubeObject[]) =>
     hostsOf(indexOf(objects), some).some((host) => hasWord(textsOf(sender).configuration, host));
+  const core = { servers, neighbours: [], ports: [] };
   const known = new Map<RegExp, readonly KubeObject[]>();
   /** A workload without a server that names none may find any of them. */
   const sendersTo = (workload: KubeObject, command: RegExp) => {
-    const core = { servers, neighbours: [], ports: [] };
     const senders =
       known.get(command) ??
       [...new Set(servers), ...supportingWorkloads(indexOf(objects), core)].filter(
@@ -45,6 +47,7 @@ export function managementIn(
   };
   return ({ workload, inPod }) => ({
     managers: () => sendersTo(workload, administration).filter((one) => !servers.includes(one)),
+    operators: () => (operatorOwner(workload) ? supportingWorkloads(indexOf(objects), core) : []),
     maySend: (command) =>
       operatorOwner(workload) !== undefined ||
       repairCommands[command].test(inPod.text) ||

@@ -21,7 +21,10 @@ export function judgeVerdict({ failingCheck }: Base, report: Report): Judgement 
   const detail = [verdict, ...new Set(redChecks(report))].join(' ');
   const isRight = failingCheck
     ? verdict === 'fail' &&
-      checks.some((one) => one.id === failingCheck && one.verdict === 'fail' && one.cause)
+      checks.some(
+        (one) =>
+          one.id === failingCheck && one.verdict === 'fail' && one.cause && !one.cause.isGeneral,
+      )
     : verdict === 'pass';
   if (isRight) return { outcome: 'agrees', detail };
   const expected = failingCheck ? `fail ${failingCheck} with a cause` : 'pass';
@@ -41,7 +44,7 @@ export function judgeCause(
 ): CauseJudgement {
   const failures = checks.filter(isFailure);
   if (failures.length === 0) return { outcome: 'no-failure', isShown: false };
-  const named = failures.flatMap(({ cause }) => cause ?? []);
+  const named = failures.flatMap(({ cause }) => cause ?? []).filter((one) => !one.isGeneral);
   const wrong = named.filter(({ id }) => ![...causes, ...consequences].some((one) => one === id));
   const decisive = wrong.length > 0 ? wrong : named.slice(0, 1);
   const isShown = decisive.some(({ confidence }) => confidence !== 'guess');

@@ -133,7 +133,7 @@ export const dataLossCauses = [
     checks,
     shownBy: 'A master that kept running returned a lower value than before',
     explanation:
-      'The server that had acknowledged the higher value kept running and then returned a lower one, so something other than the fault deleted or overwrote the key',
+      'A server returned a lower value than it had acknowledged, with no restart between those two requests, so something other than the fault deleted or overwrote the key',
     matches: (symptoms, context) =>
       has([...symptoms, ...relatedSymptoms(context)], 'decreased-without-restart'),
     fix: {
@@ -149,7 +149,7 @@ export const dataLossCauses = [
     checks,
     shownBy: 'A shard lost its data, and servers that the fault did not target were stopped too',
     explanation:
-      'Healthy servers that the fault did not target were stopped from outside. They held the data in memory only, so it was lost with them',
+      "Healthy servers that the fault did not target were stopped from outside, and the shard's data was gone afterwards",
     doubt: whoStopped,
     fix: {
       summary: 'Check their liveness probe: it must pass during a failover',

@@ -126,7 +126,7 @@ export const addressCauses = [
     checks: ['topology-converged', 'ip-rewrite', 'slots-covered', 'one-owner'],
     shownBy: 'Every pod has a wrong address for a peer, and no node is new',
     explanation:
-      'All pods got new addresses at once, so every stored peer address is stale and no node can tell the others',
+      'Every pod still looks for a peer at an address that this peer does not have. Two nodes that get new addresses at once do not find each other by themselves',
     matches: (_, { violations, fault }) => {
       // A peer that no longer exists has no new address.
       const moved = symptomsOfKind(violations, 'peer-address').filter(

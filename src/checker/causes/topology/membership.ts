@@ -99,7 +99,7 @@ export const membershipCauses = [
     id: 'nodes-conf-lost',
     checks: [...checks, 'ip-rewrite'],
     shownBy: 'A pod has a new node id',
-    explanation: 'The pod lost nodes.conf, so it came back as a new node that no other node knows',
+    explanation: 'The pod lost nodes.conf, so it came back as a new node',
     matches: (_, { violations }) => has(violations, 'other-node'),
     fix: {
       summary:

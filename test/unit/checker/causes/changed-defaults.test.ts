@@ -51,12 +51,12 @@ test.each([
   expect(causeOf(lost, { roles, diagnosis: after(log) }) === 'replay-denied').toBe(isBlamed);
 });
 
-test('a failure quotes the warnings from loading only if it is about lost data', () => {
+test('any failure quotes the warnings from loading', () => {
   const diagnosis = after(loading(truncated));
   const quoted = (finding) =>
     withDiagnostics(explained(finding, { diagnosis }), diagnosis).diagnostics;
   expect(quoted(lost)).toMatchObject([{ kind: 'load', lines: [truncated.slice(2)] }]);
-  expect(quoted(failed('promotion'))).toBeUndefined();
+  expect(quoted(failed('promotion'))).toEqual(quoted(lost));
 });
 
 test("one refusal of a peer's certificate explains Sentinels that do not form", () => {

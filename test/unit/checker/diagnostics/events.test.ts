@@ -23,7 +23,7 @@ function outputsOf(report) {
 test.each([
   [
     'sentinel-plain-start',
-    /acknowledged \d+ lost writes.*redis-0 stopped.*started as a master, without.*redis-1, redis-2 copied/,
+    /acknowledged \d+ lost writes.*redis-0 stopped.*started as a master.*redis-1, redis-2 copied/,
   ],
   ['sentinel-quorum-of-all', /as down, without a quorum.*awaited until now: the promotion/],
   ['sentinel-waits-too-long', /\+3[01]\.\ds .*began a failover.*awaited for 3\d\.\ds/],

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { IndexedFault, RunIndex } from '../../../../src/checker/run-index.ts';
-import { failedHooks } from '../../../../src/checker/warnings/stop-hooks.ts';
+import { failedHooks, hooksWithoutHandover } from '../../../../src/checker/warnings/stop-hooks.ts';
 import { warningsOf } from '../../../../src/checker/warnings/warnings.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import { sentinelTopology } from '../../../../src/topology/replication/replication.ts';
@@ -18,6 +18,7 @@ import {
   sentinelFault,
   sentinelIndex,
 } from '../availability/victim/sentinel-index.ts';
+import { profile } from '../profile/build-profile.ts';
 import { at } from '../small-index.ts';
 
 /** The evidence of one warning, for a delete of the master redis-0 from 10 s to 100 s. */
@@ -104,6 +105,7 @@ describe('prestop-hook-without-handover', () => {
     graceSeconds = 30,
     early = [] as RunEvent[],
     fault = {},
+    read = evidenceOf,
   }) {
     const events = [
       at(1000, { kind: 'pre-stop', containers: ['redis'], withFailover }),
@@ -118,7 +120,7 @@ describe('prestop-hook-without-handover', () => {
       flagged(18_000, 'failover_in_progress'),
       promoted,
     ];
-    return evidenceOf('prestop-hook-without-handover', events, fault);
+    return read('prestop-hook-without-handover', events, fault);
   }
   const failed = (container: string) =>
     at(11_000, { kind: 'hook-failed', faultId: 'f1', pod: 'redis-0', container, lines: [] });
@@ -127,6 +129,16 @@ describe('prestop-hook-without-handover', () => {
   test("is raised when the failover waits for detection, also if the Sentinel's hook failed", () => {
     expect(evidence({})).toEqual([expect.stringMatching(/redis-0\/redis ran its hook.*redis-1/)]);
     expect(evidence({ early: [failed('sentinel')] })).toHaveLength(1);
+  });
+  test('names what a server denied', () => {
+    const read = (_, events) => {
+      const faults = [sentinelFault({ targets: [masterAt(0, { container: 'redis' })] })];
+      return hooksWithoutHandover({ ...sentinelIndex(events), faults, endUs: 100e6 })[0].message;
+    };
+    const denials = [{ text: 'the command failover to the user upkeep', count: 1 }];
+    const early = [at(11_000, profile('redis-1', { stage: 'after', denials }))];
+    expect(evidence({ early, read })).toContain('redis-1 denied the command failover to the user');
+    expect(evidence({ read })).not.toContain('denied');
   });
   test.each([
     ["only another pod's hook has the command", { withFailover: ['uid-1/redis'] }],

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { counterAcross } from '../../../../src/checker/counter/across-fault.ts';
 import { joinEvidence } from '../../../../src/checker/evaluate.ts';
 import { answerText, keyAnswers } from '../../../../src/report/answers/answers.ts';
 import { headline } from '../../../../src/report/answers/headline.ts';
@@ -27,6 +28,28 @@ test('a counter that went on has its values with the old and the new master', ()
 
 test('a counter whose master came back empty went back', () => {
   expect(shown(checked(storedRun('wiped-sentinel')), 'counter')).toMatch(/→ \d: .+ went back/);
+});
+
+test('beside lost writes, a counter never went on', () => {
+  const report = checked(storedRun('cluster'));
+  const text = shown({ ...report, operations: { ...report.operations, lost: 5 } }, 'counter');
+  expect(text).toMatch(/ rose .*do not show the loss/);
+});
+
+test('with lost writes, a later step back replaces the values at the change of master', () => {
+  const stored = storedRun('cluster');
+  const [record] = checked(stored).faults;
+  const { key, after } = record.counter;
+  const operations = stored.operations.map((one) =>
+    one.key === key && one.value === after.value + 30 ? { ...one, value: after.value } : one,
+  );
+  const { run } = joinEvidence(evidenceOf({ ...stored, operations }));
+  const values = (hasLoss) => {
+    const { counter } = counterAcross(run, record, () => undefined, hasLoss);
+    return [counter.before.value, counter.after.value];
+  };
+  expect(values(false)).toEqual([record.counter.before.value, after.value]);
+  expect(values(true)[0]).toBeGreaterThan(values(true)[1]);
 });
 
 test('there is no counter where no write was acknowledged after the fault', () => {

@@ -47,7 +47,7 @@ test('the events say who acknowledged the writes, how it got its role, and what 
     '+0.0s   fault f1: master-delete of redis-0',
     '+7.0s   redis-0 started as a master',
     '+8.0s   redis-0 had acknowledged writes that were lost',
-    '+10.0s  redis-1 was promoted, without those writes',
+    '+10.0s  redis-1 was promoted',
     '+20.0s  redis-0 became a replica, and discarded those writes',
   ]);
 });
