@@ -566,6 +566,8 @@ export type ChangeResult = {
     } | {
       readonly kind: "too-few-servers";
     } | {
+      readonly kind: "too-few-votes";
+    } | {
       readonly kind: "two-roles";
       readonly pod: string;
       readonly info: string;
@@ -678,7 +680,7 @@ export type ChangeResult = {
     readonly evidence: ReadonlyArray<string>;
     readonly seen?: ReadonlyArray<string> | undefined;
     readonly diagnostics?: ReadonlyArray<{
-      readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "load" | "repeated" | "sync";
+      readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "load" | "manager" | "repeated" | "sync";
       readonly summary: string;
       readonly lines: ReadonlyArray<string>;
     }> | undefined;
@@ -696,6 +698,7 @@ export type ChangeResult = {
     readonly cause?: undefined | {
       readonly id: string;
       readonly confidence?: "guess" | "shown" | undefined;
+      readonly isGeneral?: boolean | undefined;
       readonly toDecide?: string | undefined;
       readonly server?: undefined | {
         readonly workload: string;
@@ -856,7 +859,7 @@ export type CheckResult = {
   readonly evidence: ReadonlyArray<string>;
   readonly seen?: ReadonlyArray<string> | undefined;
   readonly diagnostics?: ReadonlyArray<{
-    readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "load" | "repeated" | "sync";
+    readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "load" | "manager" | "repeated" | "sync";
     readonly summary: string;
     readonly lines: ReadonlyArray<string>;
   }> | undefined;
@@ -874,6 +877,7 @@ export type CheckResult = {
   readonly cause?: undefined | {
     readonly id: string;
     readonly confidence?: "guess" | "shown" | undefined;
+    readonly isGeneral?: boolean | undefined;
     readonly toDecide?: string | undefined;
     readonly server?: undefined | {
       readonly workload: string;
@@ -1184,7 +1188,7 @@ export type FixResult = {
     readonly whyLeft?: string | undefined;
     /** For a cause: the containers that exited, with their decisive log lines. */
     readonly exits?: ReadonlyArray<{
-      readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "load" | "repeated" | "sync";
+      readonly kind: "address" | "blocked" | "errors" | "exit" | "expected" | "load" | "manager" | "repeated" | "sync";
       readonly summary: string;
       readonly lines: ReadonlyArray<string>;
     }> | undefined;
@@ -1562,6 +1566,10 @@ export type Report = {
         readonly value: number;
         readonly pod?: string | undefined;
       };
+    };
+    readonly fullSyncs?: undefined | {
+      readonly master: string;
+      readonly count: number;
     };
     readonly survivingGap?: undefined | {
       readonly key: null | string;
@@ -1966,6 +1974,7 @@ export type Report = {
         readonly overlap?: boolean | undefined;
         readonly when?: "gone" | "promoted" | "returned" | undefined;
         readonly crash?: boolean | undefined;
+        readonly forcesElection?: boolean | undefined;
         readonly byDefault?: boolean | undefined;
       }> | undefined;
       readonly repetitions?: number | undefined;
@@ -2166,6 +2175,7 @@ export type Report = {
       readonly overlap?: boolean | undefined;
       readonly when?: "gone" | "promoted" | "returned" | undefined;
       readonly crash?: boolean | undefined;
+      readonly forcesElection?: boolean | undefined;
       readonly byDefault?: boolean | undefined;
     }>;
     readonly repetitions: number;
