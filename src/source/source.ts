@@ -18,6 +18,7 @@ import type { Attempt } from '../model/obstacles.ts';
 import type { Plan, SetupPlan } from '../model/plan.ts';
 import type { Remark } from '../model/remark.ts';
 import { learnSecrets } from '../platform/outlet.ts';
+import { inDeployedNamespace } from './gitops/deployers.ts';
 import { withoutDefinitions } from './helm/definitions.ts';
 import { renderPlanChart } from './helm/render-plan-chart.ts';
 import { passwordOf } from './login/credentials.ts';
@@ -203,7 +204,8 @@ export async function manifestsOf(
     ? readRendering(setup, setup.render, parsing, search.signal)
     : readManifests(paths, search, parsing));
   dropUnknownFields(read, dropFields);
-  const all = (isPartial ? read : checkedObjects(read)).map(asArgoHook);
+  const placed = setup?.render ? read : inDeployedNamespace(read, paths, setup?.site);
+  const all = (isPartial ? placed : checkedObjects(placed)).map(asArgoHook);
   learnSecrets(all);
   const laterHooks = all.filter(isLaterHook);
   return {

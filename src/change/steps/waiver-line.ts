@@ -9,7 +9,7 @@ import {
   reasonPlaceholder,
 } from '../../kube/ignore-annotation.ts';
 import { type ChartOrigin, chartOriginOf, objectName } from '../../kube/manifest-source.ts';
-import { annotationSpot } from '../../kube/place.ts';
+import { annotationSpot, placeOf } from '../../kube/place.ts';
 import { podTemplatePath } from '../../kube/pod-template.ts';
 import { isWorkload } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
@@ -86,7 +86,9 @@ export async function waiverLines(
   const named = (name: string | undefined) => objects.find((one) => objectName(one) === name);
   const ofServers = named(servers[0]?.workload) ?? objects.find(isCustomResource) ?? objects[0];
   const holdersOf = ({ id, fix }: LintFinding) => {
-    const object = named(fix.place.object);
+    // Two namespaces may each have an object of that name.
+    const namesakes = objects.filter((one) => objectName(one) === fix.place.object);
+    const object = namesakes.find((one) => placeOf(one).file === fix.place.file) ?? namesakes[0];
     const of = serverRules.find((rule) => rule.id === id)?.of;
     if (!of || !object || !chartOriginOf(object) || podTemplatePath(object)) return [object];
     // Charts seldom have a value that annotates a ConfigMap, and the server's workload does as well.

@@ -3,6 +3,7 @@
 import { posix, relative, resolve } from 'node:path';
 import { leavesOf } from '../../kube/helm/values-tree.ts';
 import { kustomizationNames, withoutHash } from '../../kube/kustomize/words.ts';
+import { withSourceOf } from '../../kube/manifest-source.ts';
 import { asList, asMap, fieldAt, type JsonMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -10,7 +11,7 @@ import { isReleaseFile } from '../../model/release-file.ts';
 import type { Remark } from '../../model/remark.ts';
 import { sourcesOf } from './argo-application.ts';
 import { routesOf, withBuiltApplier } from './flux/deployed.ts';
-import { Layout } from './flux/layout.ts';
+import { Layout, namespaceOn } from './flux/layout.ts';
 import { patchesOf } from './flux/patches.ts';
 import { isSwitchedOff, Substitution } from './flux/variables.ts';
 import { namedFiles } from './named-files.ts';
@@ -26,10 +27,10 @@ export interface Deployers {
 
 type Given = Partial<Pick<Plan['setup'], 'manifests' | 'chart' | 'values' | 'site'>>;
 
-export function deployersOf(given: Given, objects: readonly KubeObject[]): Deployers {
+/** Where each path lies in its repository, and the routes from there into the site. */
+function located(paths: readonly string[], site: string | undefined) {
   const repositories = new Map<string, Repository>();
-  const paths = [...(given.manifests?.split('\n') ?? []), ...(given.chart ? [given.chart] : [])];
-  const found = paths.flatMap((path): Deployers[] => {
+  return paths.flatMap((path) => {
     // A glob stands for its folder.
     const plain = path.replace(/[^/]*([*?[{]|!\().*/, '') || '.';
     const own = Repository.around(plain);
@@ -39,10 +40,46 @@ export function deployersOf(given: Given, objects: readonly KubeObject[]): Deplo
     if (inside === null || !repository.has(inside)) return [];
     const kustomization = kustomizationNames.map((name) => posix.join(inside, name));
     const file = kustomization.find((one) => repository.has(one)) ?? inside;
+    const layout = Layout.of(repository);
+    const routes = layout.routesOf(file, site ? repository.fromRoot(site, file) : null);
+    return [{ path, repository, inside, file, layout, routes }];
+  });
+}
+
+/** Objects of several namespaces belong together if Flux or an overlay moves them all into one. */
+export function inDeployedNamespace(
+  objects: readonly KubeObject[],
+  paths: string,
+  site: string | undefined,
+): readonly KubeObject[] {
+  if (new Set(objects.flatMap(({ metadata }) => metadata.namespace ?? [])).size < 2) return objects;
+  const targets = located(paths.split('\n'), site).flatMap(({ routes }) =>
+    routes.map((route) => namespaceOn(route, null)),
+  );
+  const [namespace, ...others] = new Set(targets);
+  if (!namespace || others.length > 0) return objects;
+  return objects.map((one) =>
+    one.metadata.namespace === undefined
+      ? one
+      : withSourceOf({ ...one, metadata: { ...one.metadata, namespace } }, one),
+  );
+}
+
+/** The fields that say from which revision the objects come, and where they end up. */
+function endsOf({ value }: Declaration): unknown[] {
+  const { spec = value } = value;
+  const { template, sourceRef, targetNamespace, kubeConfig, destination } = asMap(spec);
+  const { namespace, namePrefix, nameSuffix } = asMap(spec);
+  const target = destination ?? fieldAt(template, ['spec', 'destination']);
+  return [sourceRef, targetNamespace, kubeConfig, target, namespace, namePrefix, nameSuffix];
+}
+
+export function deployersOf(given: Given, objects: readonly KubeObject[]): Deployers {
+  const paths = [...(given.manifests?.split('\n') ?? []), ...(given.chart ? [given.chart] : [])];
+  const found = located(paths, given.site).flatMap((one): Deployers[] => {
+    const { path, repository, inside, file, layout, routes } = one;
     const isChart = path === given.chart;
     const isRelease = isChart && isReleaseFile(path);
-    const layout = Layout.of(repository);
-    const routes = layout.routesOf(file, given.site ? repository.fromRoot(given.site, file) : null);
     const owners = routes.flatMap(({ overlays, applier }) => [...overlays, applier ?? []].flat());
     const folders = [
       inside,
@@ -58,16 +95,19 @@ export function deployersOf(given: Given, objects: readonly KubeObject[]): Deplo
     const readings = sites.map((site) =>
       readAppliers(new Reading(repository, null, site), file, objects),
     );
-    const way = (owner: Declaration, folder = '') => ({
+    const way = (owner: Declaration, ...more: unknown[]) => ({
       file: relative('.', repository.shown(owner.file)),
-      key: [owner.file, nameOf(owner), folder].join(),
+      // The given kustomization is built, so a run tests its fields.
+      key: JSON.stringify([owner.file, nameOf(owner), owner.file !== file && endsOf(owner), more]),
     });
     return [
       {
         remarks: [argo, ...readings].flatMap(({ remarks }) => remarks),
         ways: [
           ...owners.map((one) => way(one)),
-          ...sources.map(({ owner, folder }) => way(owner, folder)),
+          ...sources.map(({ owner, folder, value }) =>
+            way(owner, folder, value.repoURL, value.targetRevision),
+          ),
         ],
       },
     ];

@@ -172,15 +172,39 @@ describe('manifests', { timeout: 60_000 }, () => {
       source: { path: 'app', kustomize: { replicas: [{ name: 'store', count }] } },
     }),
   });
+  const into = (targetNamespace: string) => ({ 'apply.yaml': applier('app', { targetNamespace }) });
+  const pinned = (targetRevision: string) => ({
+    'argo.yaml': application({ source: { path: 'app', targetRevision } }),
+  });
   const vars = (SIZE: string) => ({ 'vars.yaml': dataObject('ConfigMap', 'vars', { SIZE }) });
 
   test.each<[string, Files, Files]>([
     ["a Flux Kustomization's patch", patching(5), patching(1)],
     ['their variables', { 'apply.yaml': applier('app'), ...vars('1gb') }, vars('1mb')],
     ["an Application's kustomize settings", scaling(5), scaling(1)],
+    ['the namespace that Flux puts them in', into('data'), into('other')],
+    ['the revision that Argo CD takes them from', pinned('main'), pinned('v1')],
   ])('are not tested for an edit to %s', (_, files, edits) =>
     expectUntested({ manifests: 'app' }, { ...plain, ...files }, edits),
   );
+
+  test("include an object of another namespace only if Flux moves it into Redis's", async () => {
+    const mounting = server('1')
+      .replaceAll('metadata: {name: store}', 'metadata: {name: store, namespace: data}')
+      .replace('      containers:', '      volumes: [{name: c, configMap: {name: conf}}]\n$&');
+    const conf = (size: string) => ({
+      'app/conf.yaml': {
+        ...dataObject('ConfigMap', 'conf', { size }),
+        metadata: { name: 'conf', namespace: 'old' },
+      },
+    });
+    const isChanged = async (apply: Files) => {
+      const files = { 'app/redis.yaml': mounting, ...conf('1gb'), ...apply };
+      return (await check({ manifests: 'app', onlyRedis: true }, files, conf('1mb'))).changed;
+    };
+    expect(await isChanged(into('data'))).toBe(true);
+    expect(await isChanged({ 'apply.yaml': applier('app') })).toBe(false);
+  });
 
   test('are unchanged by variables that they do not use', async () => {
     const files = { 'app/redis.yaml': server('3'), 'apply.yaml': applier('app'), ...vars('1gb') };
@@ -204,6 +228,7 @@ describe('a base below an overlay', { timeout: 60_000 }, () => {
 
   test.each<[string, Files]>([
     ["the overlay's replicas", overlay({ replicas: [{ name: 'store', count: 1 }] })],
+    ["the overlay's namespace", overlay({ namespace: 'other' })],
     ['the overlay, which drops it', overlay({ resources: ['web.yaml'] })],
     ["the Application's path", { 'argo.yaml': application({ source: { path: 'other' } }) }],
     ["Argo CD's overrides", { 'prod/.argocd-source.yaml': { kustomize: { images: ['redis:7'] } } }],
