@@ -5,6 +5,7 @@ import type { RunEvent } from '../model/event.ts';
 import { masteredShard } from '../model/fault.ts';
 import { areTogether } from '../model/fault-step.ts';
 import { isFailure } from '../model/verdict/finding.ts';
+import { eligibleFinding } from './availability/eligible.ts';
 import { masterReturn } from './availability/master-return.ts';
 import { takeovers } from './availability/takeovers.ts';
 import { isHandoverOf, momentsOf } from './availability/timeline.ts';
@@ -19,7 +20,6 @@ import { indexEvidence } from './index-evidence.ts';
 import { phaseUs } from './phases.ts';
 import { type Evidence, type IndexedFault, type RunIndex, worldAt } from './run-index.ts';
 import { convergenceFindings, recoveryOf } from './structure/convergence.ts';
-import { eligibleFinding } from './structure/eligible.ts';
 import { hasMissedDeadline } from './structure/missed-deadline.ts';
 import { hasFailedFault, mayBeUndecided, undecidedFaults } from './undecided.ts';
 

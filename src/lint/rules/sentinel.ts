@@ -15,7 +15,7 @@ function electingFault({ watched }: Subject): string {
   const hasHook = watched
     .flatMap(({ containers }) => containers)
     .some(({ spec }) => valueAt(spec, ['lifecycle', 'preStop']));
-  return `--fault ${hasHook ? 'blackhole' : 'master-delete'}`;
+  return hasHook ? '--fault blackhole' : '--fault master-delete';
 }
 
 export const sentinelRules: readonly LintRule[] = [

@@ -1,9 +1,9 @@
 import { describe, expect, test, vi } from 'vitest';
+import { eligibleFinding } from '../../../../src/checker/availability/eligible.ts';
 import { indexEvidence } from '../../../../src/checker/index-evidence.ts';
 import { type RunIndex, worldAt } from '../../../../src/checker/run-index.ts';
 import { assertOnlyFindings } from '../../../../src/checker/structure/assert-only.ts';
 import { authFinding } from '../../../../src/checker/structure/auth.ts';
-import { eligibleFinding } from '../../../../src/checker/structure/eligible.ts';
 import { violationsBefore } from '../../../../src/checker/structure/start/violations-before.ts';
 import type { EventBody, RunEvent } from '../../../../src/model/event.ts';
 import type { TopologyName } from '../../../../src/model/plan.ts';

@@ -2,8 +2,8 @@ import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { barredMasters, type Candidates, promotionCandidates } from '../../redis/promotion-bars.ts';
 import { answersIn, type WorldState } from '../../topology/state.ts';
-import { votesLackingWithout } from '../availability/votes.ts';
 import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
+import { votesLackingWithout } from './votes.ts';
 
 /**
  * `replica-eligible`: a fault shows at most one master's election, so the settings in force are
