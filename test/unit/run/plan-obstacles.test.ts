@@ -140,12 +140,14 @@ describe('the faults that plan prints', () => {
       'master-delete',
       'master-delete without a hold, if the master can restart without its data',
       'process-kill',
+      'blackhole, if no earlier fault has needed an election',
     ]);
     expect(await linesOf(null, { topology: 'sentinel' })).toEqual([
       'master-delete with its return during the election',
       'master-delete without a hold',
       'master-delete',
       'process-kill',
+      'blackhole, if no earlier fault has needed an election',
     ]);
   });
 
