@@ -165,6 +165,11 @@ export const fault = object('One victim of one fault', {
       },
     ),
   ),
+  outageMs: optional(
+    number(
+      'The fault’s longest gap between writes to a key, ms; left out unless the run had a handover to compare it with',
+    ),
+  ),
   survivingGap: optional(
     object(
       'The fault’s longest gap between surviving writes; left out unless it has lost writes in it',

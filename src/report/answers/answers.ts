@@ -261,12 +261,8 @@ function gapTexts({ operations }: Report, { ms }: Rto): readonly string[] {
 /** Where the deletions needed no election, they say nothing of what a sudden loss costs. */
 function bothOutages({ faults, faultList }: Report): readonly string[] {
   const longest = (some: readonly FaultRecord[]): string | null => {
-    const gaps = some.map(({ timeline: { lastAckMs, firstAckMs } }) =>
-      lastAckMs === null ? 0 : (firstAckMs ?? Infinity) - lastAckMs,
-    );
-    const ms = Math.max(...gaps);
-    if (!Number.isFinite(ms)) return null;
-    return ms === 0 ? 'none' : formatMs(ms);
+    const gaps = some.flatMap(({ outageMs, untimed }) => (untimed ? [] : (outageMs ?? [])));
+    return gaps.length === 0 ? null : formatMs(Math.max(...gaps));
   };
   const planned = longest(faults.filter(({ name }) => name === defaultFault));
   const isSudden = ({ id, name, mode }: FaultRecord) =>

@@ -322,8 +322,8 @@ describe('the answer', () => {
       ],
     ],
     ['cured', 'pass', 'the same faults', [red, milder, green, green]],
-    ['cured-on-install', 'pass', "old pods' defect", [red, green, red, red, red, green]],
-    ['not-cured', 'fail', 'fail a plain restart', [red, green, red, red, red, red]],
+    ['cured-on-install', 'pass', "old pods' defect", [red, green, red, red, green]],
+    ['not-cured', 'fail', 'fail a plain restart', [red, green, red, red, red]],
     // The cause is the base's, but the base survives a restart.
     ['cured-on-install', 'fail', 'the rollout fails', [red, green, red, green]],
     [

@@ -25,10 +25,9 @@ describe('a pass', () => {
   });
 
   test('after a handover and a forced election gives both outages', () => {
-    const lasting = (ms) => ({ ...faultOf({}).timeline, lastAckMs: 1000, firstAckMs: 1000 + ms });
     const faults = [
-      { ...faultOf({}), handover: true, timeline: lasting(200) },
-      { ...faultOf({}), id: 'f2', name: 'blackhole', timeline: lasting(8000) },
+      { ...faultOf({}), handover: true, outageMs: 200 },
+      { ...faultOf({}), id: 'f2', name: 'blackhole', outageMs: 8000 },
     ];
     const steps = faults.map(({ name }) => ({ fault: name, byDefault: true }));
     const operations = { ...reportOf({}).operations, longestOutageMs: 8000 };

@@ -52,6 +52,12 @@ export function survivingGaps(
       return [fault.id, gap && describeGap(run, surviving, gap)];
     }),
   );
+  const outages = new Map(
+    (records.some(({ handover }) => handover) ? run.faults : []).map((fault) => [
+      fault.id,
+      longestOutageMs(run, outageSpan(run, fault)),
+    ]),
+  );
   return {
     totals: {
       ...(untimed.size > 0 && {
@@ -66,7 +72,12 @@ export function survivingGaps(
     },
     records: records.map((record) => {
       const survivingGap = byFault.get(record.id);
-      return survivingGap?.lost ? { ...record, survivingGap } : record;
+      const outageMs = outages.get(record.id) ?? null;
+      return {
+        ...record,
+        ...(outageMs !== null && { outageMs }),
+        ...(survivingGap?.lost && { survivingGap }),
+      };
     }),
   };
 }
