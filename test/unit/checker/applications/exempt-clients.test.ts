@@ -43,7 +43,7 @@ const crashing = (line: string): readonly Step[] => [
 
 test.each([
   ['NOAUTH Authentication required.', 'fail', 'NOAUTH'],
-  ['no route to the database', 'inconclusive', '--only-redis'],
+  ['no route to the database', 'inconclusive', '--exclude'],
 ])('a client that always exits with "%s" gives %s', (line, verdict, words) => {
   const evaluation = judged(crashing(line));
   expect(evaluation).toMatchObject({ verdict, workloads: [{ verdict }] });
