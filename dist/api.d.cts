@@ -1571,6 +1571,7 @@ export type Report = {
       readonly master: string;
       readonly count: number;
     };
+    readonly outageMs?: number | undefined;
     readonly survivingGap?: undefined | {
       readonly key: null | string;
       readonly fromMs: number;
