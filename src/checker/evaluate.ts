@@ -307,9 +307,12 @@ function explained(
     const context = causeContext(finding, { run, account, perFault, findings, losses });
     contexts[index] = context;
     const isOfRedis = !finding.client && !applicationChecks.includes(finding.id);
+    // Settings that were judged before the faults have no course of events.
+    const isOfSettings = finding.id === 'replica-eligible';
     const seen =
       finding.verdict === 'fail' &&
       isOfRedis &&
+      !isOfSettings &&
       (context.loss
         ? lossLines(context.loss)
         : lastActionLines(run, finding, context.fault ? account : undefined));

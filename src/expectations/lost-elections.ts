@@ -76,11 +76,11 @@ function lost(master: string, { beginUs, losers }: Election): LostElection {
   return { master, beginUs, candidates, hadVoters, failoverTimeoutMs, nextUs };
 }
 
-/** A vote was split only if several stood, and there were enough voters for one of them. */
+/** The votes themselves are not seen: they may have been split, or refused. */
 export function lostElectionText({ master, candidates, hadVoters }: LostElection): string {
   if (!hadVoters) return `the Sentinels' election for ${master} failed, with too few voters`;
   return candidates.length > 1
-    ? `the Sentinels' vote for ${master} was split between ${candidates.join(' and ')}`
+    ? `${candidates.join(' and ')} stood in the Sentinels' election for ${master}, and none won`
     : `the Sentinels' election for ${master} failed`;
 }
 

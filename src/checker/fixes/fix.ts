@@ -130,9 +130,9 @@ export function fixOf(general: Advice, context: FixContext): Fix {
   const place = advice.place ?? placeOf(difference ? { ...advice, at } : advice, context);
   const mode = topologyVariant ? modeOfVariant[topologyVariant] : 'single';
   const tuned = forLibraryInUse({ ...advice, summary }, context.libraryUsers ?? [], mode);
-  const remedy = remedyOf(advice, context);
+  const remedy = difference?.isOverridden ? undefined : remedyOf(advice, context);
   if (difference)
-    return { summary: difference, ...(place && { place }), ...(remedy && { remedy }) };
+    return { summary: difference.text, ...(place && { place }), ...(remedy && { remedy }) };
   const { fix, withheld } = tailoredAdvice(tuned, context);
   // A remedy that is left beside a withheld fix is the advice's second one.
   const own = withheld && remedy && advice.otherwise ? { summary: advice.otherwise.title } : fix;

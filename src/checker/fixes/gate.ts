@@ -1,10 +1,11 @@
 /** Whether a fix fits the set-up. Only evidence against a fix withholds it, never a lack of evidence. */
 
+import { defaultWord } from '../../model/directives.ts';
 import type { ServerSettings } from '../../model/event/settings.ts';
 import { allowsNoEviction, type ServerFacts } from '../../model/server-facts.ts';
 import { type Fix, noFix, type Withheld } from '../../model/verdict/fix.ts';
 import { isBefore } from '../../redis/versions.ts';
-import { directiveName } from '../../remedy/directives.ts';
+import { directiveName, ownValue } from '../../remedy/directives.ts';
 import { versionForGoal, versionForSnippet } from '../../remedy/needed-version.ts';
 import type { Correction } from '../../remedy/remedy.ts';
 import type { GeneralFix } from './advice.ts';
@@ -87,13 +88,20 @@ function inForce({ correction, reported, server }: Candidate): Withheld | null {
   return lines.length === goals.length ? { condition: 'in-force', reason } : null;
 }
 
+export interface Difference {
+  readonly text: string;
+  /** The pods' value is neither the default nor in the files, so a line in those would not win. */
+  readonly isOverridden: boolean;
+}
+
 /** Says which pods lack a value of the correction that the files or another pod have; else null. */
 export function differenceBehind({
   correction,
   reported,
   server,
-}: Omit<Candidate, 'general'>): string | null {
-  const pods = server ? reportsOf(server, reported) : [];
+}: Omit<Candidate, 'general'>): Difference | null {
+  if (!server) return null;
+  const pods = reportsOf(server, reported);
   const written = correction?.goals?.length ? [] : (correction?.lines ?? []);
   const wanted = (correction?.goals ?? []).flatMap((goal) =>
     goal.kind === 'setting' && goal.server === server ? `${goal.name} ${goal.value}` : [],
@@ -106,7 +114,11 @@ export function differenceBehind({
     const holder = written.includes(line) ? 'the manifests have' : having && `${having.pod} has`;
     if (!lacking[0] || !holder) continue;
     const who = `${lacking.map(({ pod }) => pod).join(', ')} ${lacking.length === 1 ? 'runs' : 'run'}`;
-    return `${who} with ${name} ${lacking[0].settings[name]}, although ${holder} ${line}`;
+    const value = lacking[0].settings[name];
+    return {
+      text: `${who} with ${name} ${value}, although ${holder} ${line}`,
+      isOverridden: value !== defaultWord(name, server.kind) && value !== ownValue(server, name),
+    };
   }
   return null;
 }

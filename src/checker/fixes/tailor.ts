@@ -6,7 +6,13 @@ import { summaryOf, withCautions } from '../../remedy/cautions.ts';
 import { dataServerOf, labelMap, sentinelOf } from '../../remedy/forms.ts';
 import { type Correction, namedFirst, type OwnSetup } from '../../remedy/remedy.ts';
 import type { Advice, GeneralFix } from './advice.ts';
-import { differenceBehind, type RunFacts, whyWithheld, withheldFix } from './gate.ts';
+import {
+  type Difference,
+  differenceBehind,
+  type RunFacts,
+  whyWithheld,
+  withheldFix,
+} from './gate.ts';
 
 /** The fix as the catalogue has it. */
 export function exampleFix({ summary, remedy, snippet }: GeneralFix): Fix {
@@ -64,7 +70,7 @@ export function tailoredAdvice(advice: Advice, recorded: RecordedSetup): Tailore
 }
 
 /** Where the files have what the advice asks for and a server lacks it, that difference is to be corrected. */
-export function forDifference(advice: Advice, recorded: RecordedSetup): string | null {
+export function forDifference(advice: Advice, recorded: RecordedSetup): Difference | null {
   for (const setup of setupsFor(advice, recorded)) {
     const correction = advice.remedy?.write(setup) ?? null;
     const difference = differenceBehind({ ...recorded, server: setup.server, correction });
@@ -72,7 +78,10 @@ export function forDifference(advice: Advice, recorded: RecordedSetup): string |
     const hazard = correction?.migration
       ? `; plan the rollout, because ${correction.migration.reason}`
       : '';
-    return `${difference}. Let the start script give that setting to every server, whichever role it starts in${hazard}`;
+    const todo = difference.isOverridden
+      ? 'Remove what gives them that value, such as an argument in the start script or a CONFIG SET'
+      : 'Let the start script give that setting to every server, whichever role it starts in';
+    return { ...difference, text: `${difference.text}. ${todo}${hazard}` };
   }
   return null;
 }

@@ -96,6 +96,7 @@ describe('the settings before the first fault', () => {
       nodes(server, (node) => ({ ...node, flags: [...node.flags, 'nofailover'] }));
     const evaluation = evaluate(due(scriptRun({ view })));
     expect(check(evaluation, 'replica-eligible').cause?.id).toBe('replica-no-failover');
+    expect(check(evaluation, 'replica-eligible').seen).toBeUndefined();
     expect(evaluation.verdict).toBe('fail');
   });
 });

@@ -139,7 +139,7 @@ const keepAppendOnlyFile: Advice = {
 
 const keepFiles: Advice = {
   summary:
-    'Look for what deletes or replaces the data files at the start, or changes dir or appendfilename; appendonly is on and a claim holds the files',
+    'Look for what deletes or replaces the data files at the start, changes dir or appendfilename, or turns appendonly on only after the start; appendonly is on and a claim holds the files',
   at: inScript,
   inVictim: true,
 };

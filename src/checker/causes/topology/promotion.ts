@@ -14,6 +14,7 @@ import {
   anySymptom,
   type Cause,
   has,
+  hasFailed,
   type Matcher,
   relatedSymptoms,
   symptomsOfKind,
@@ -22,6 +23,7 @@ import { affectedShards, type CauseContext } from '../context.ts';
 import { lacksSetting } from '../declared.ts';
 
 const checks = ['promotion'] as const;
+const checksOfBar = [...checks, 'replica-eligible', 'outage-within-budget'] as const;
 
 const leaveTilt: Advice = {
   summary:
@@ -56,7 +58,7 @@ export const promotionCauses = [
   },
   {
     id: 'replica-no-failover',
-    checks: [...checks, 'replica-eligible'],
+    checks: checksOfBar,
     shownBy: 'Every replica of the master has the flag nofailover',
     explanation:
       'The replicas are configured never to take over: cluster-replica-no-failover is yes',
@@ -86,7 +88,7 @@ export const promotionCauses = [
   },
   {
     id: 'replica-priority-zero',
-    checks: [...checks, 'replica-eligible'],
+    checks: checksOfBar,
     shownBy: 'The Sentinels list every replica of the master with priority 0',
     explanation: 'No replica may take over: the replica-priority of each is 0',
     matches: barredBy('replica-priority 0'),
@@ -170,9 +172,14 @@ export const promotionCauses = [
   },
 ] as const satisfies readonly Cause[];
 
+/** A bar also explains the outage of a pod that was not held, whose promotion is not judged. */
 function barredBy(setting: Candidates['setting']): Matcher {
-  return (symptoms, { fault }) =>
-    [...symptomsOfKind(symptoms, 'replicas-barred'), ...(fault ? barredVictims(fault) : [])].some(
+  return (symptoms, context) => {
+    const { check, fault } = context;
+    if (check === 'outage-within-budget' && hasFailed(context, 'promotion')) return false;
+    const ofFault = fault ? barredVictims(fault) : [];
+    return [...symptomsOfKind(symptoms, 'replicas-barred'), ...ofFault].some(
       (one) => one.setting === setting,
     );
+  };
 }

@@ -2,6 +2,8 @@ import { syncedWithinMs } from '../../../expectations/durability.ts';
 import { type Asker, persistenceInfo, readDurability } from '../../../fault/server/persistence.ts';
 import { UnsuitableFaultError } from '../../../model/errors.ts';
 import type { FaultTarget } from '../../../model/fault.ts';
+import { serversUnderTest } from '../../../source/places.ts';
+import { persistenceOf } from '../../../source/server/persistence.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { AimedFault } from '../../injected-fault.ts';
 import { requireDiskWrites, save } from './save.ts';
@@ -77,7 +79,8 @@ export async function recordLastSnapshot(
   if (plan.assert.loss !== 'window') return;
   for (const target of mastersAmong(targets)) {
     const durability = await readDurability(asker, target);
-    if (durability.appendOnly || durability.save === '') continue;
+    const hasRules = durability.save === null ? mayDeclareRules(context) : durability.save !== '';
+    if (durability.appendOnly || !hasRules) continue;
     const saved = await save(context, asker, target, durability).catch((error: unknown) => {
       if (id === 'f1' || !(error instanceof UnsuitableFaultError)) throw error;
       return null;
@@ -86,6 +89,12 @@ export async function recordLastSnapshot(
     const last = saved ?? { savedUs: await lastSaveUs(context, asker, target) };
     recorder.record({ kind: 'durability', faultId: id, uid: target.uid, ...durability, ...last });
   }
+}
+
+/** Where the server hides its save rules, its files decide. */
+function mayDeclareRules({ setup }: TopologyContext): boolean {
+  const servers = serversUnderTest(setup).filter(({ kind }) => kind === 'data');
+  return servers.length === 0 || servers.some((one) => persistenceOf(one).snapshots !== false);
 }
 
 /** When the last snapshot began, or else the server started. A server that we can kill has our clock. */

@@ -185,6 +185,10 @@ describe('cluster-replica-no-failover', () => {
     const targets = victims.map((index) => ({ ...victim, nodeId: idOf(index) }));
     const fault = indexedFault({ before: worldAt(views, 0), targets });
     expect(causeFor('promotion', [], { fault }) === 'replica-no-failover').toBe(blamed);
+    const ofOutage = (findings: ReturnType<typeof failed>[]) =>
+      causeFor('outage-within-budget', [], { fault, findings });
+    expect(ofOutage([]) === 'replica-no-failover').toBe(blamed);
+    expect(ofOutage([failed('promotion')])).toBe('no-promotion');
   });
 });
 

@@ -92,6 +92,14 @@ describe('a fix that is in force', () => {
     });
   });
 
+  test('offers no line for a value that something other than the files gives', () => {
+    const bar = 'cluster-replica-no-failover';
+    const seen = reporting({ [bar]: 'yes' }, { [bar]: 'no' });
+    expect(fixFor(advising(remedies.allowFailover), unset, seen)).toEqual({
+      summary: expect.stringContaining('Remove what gives them that value'),
+    });
+  });
+
   test('keeps the hazard of its rollout', () => {
     const seen = reporting({ appendonly: 'no' }, { appendonly: 'yes' });
     expect(fixFor(advising(remedies.appendOnly), unset, seen).summary).toMatch(

@@ -75,14 +75,12 @@ describe('an election', () => {
     )?.message;
   const [{ sentinels, replicas }] = sentinelView(1, 0).sentinel.masters;
 
-  test('that two candidates lose is a split vote, in the progress and in the result', () => {
+  test('that two candidates lose is said in the progress and in the result', () => {
     const events = inOrder(stands(1), stands(2), view(380, 1, { configEpoch: 3 }));
     expect(said(events)).toEqual([
-      "the Sentinels' vote for mymaster was split between redis-1 and redis-2; the next election is due in about 6 min (twice the failover-timeout of 3m0s)",
+      "redis-1 and redis-2 stood in the Sentinels' election for mymaster, and none won; the next election is due in about 6 min (twice the failover-timeout of 3m0s)",
     ]);
-    expect(warningOf(events)).toMatch(
-      /f1, .* was split .* 6m0s, twice the failover-timeout of 3m0s/,
-    );
+    expect(warningOf(events)).toMatch(/f1, .* none won.* 6m0s, twice the failover-timeout of 3m0s/);
   });
 
   test('that a lone candidate loses has only failed', () => {

@@ -8,12 +8,27 @@ import { plan, victim } from '../../../checker/script-plan.ts';
 import { indexedFault, runIndexOf } from '../../../checker/small-index.ts';
 import { listOf } from '../../../topology/listed-faults.ts';
 
+const lone = (args) => ({
+  apiVersion: 'apps/v1',
+  kind: 'StatefulSet',
+  metadata: { name: 'redis' },
+  spec: { template: { spec: { containers: [{ name: 'redis', image: 'redis:8', args }] } } },
+});
+
 /** The recorded times of a snapshot, 100 s into a run whose server started at 70 s. */
-async function recorded({ save = '300 100', aof = 0, loss = 'window', maySave = true, id = 'f2' }) {
+async function recorded({
+  save = '300 100',
+  aof = 0,
+  loss = 'window',
+  maySave = true,
+  id = 'f2',
+  args = [],
+}) {
   const events = [];
   const nowUs = () => 100e6;
   const context = {
     plan: { assert: { loss } },
+    setup: { objects: [lone(args)], selector: null },
     recorder: { events, nowUs, record: (event) => events.push(event) },
     clock: { nowUs, wallMs: () => 1_030_000, sleep: async () => {} },
     progress: { status: () => {} },
@@ -31,6 +46,9 @@ async function recorded({ save = '300 100', aof = 0, loss = 'window', maySave = 
 test.each([
   [{}, [100e6]],
   [{ save: '' }, []],
+  [{ save: null }, [100e6]],
+  [{ save: null, args: ['--save', ''] }, []],
+  [{ args: ['--save', ''] }, [100e6]],
   [{ maySave: false }, [70e6]],
   [{ aof: 1 }, []],
   [{ loss: 'strict' }, []],
