@@ -1,6 +1,9 @@
 #!/usr/bin/env node
 'use strict';
 if (parseInt(process.versions.node, 10) >= 26) {
+  var env = process.env;
+  var cache = env.XDG_CACHE_HOME || (env.HOME && env.HOME + '/.cache');
+  if (cache) require('node:module').enableCompileCache(cache + '/redis-k8s-chaos/compiled');
   require('./index.cjs').runCli();
 } else {
   console.error(

@@ -151,12 +151,21 @@ export async function buildApi(outDir: string): Promise<void> {
   await writeFile(join(outDir, 'api.d.cts'), text);
 }
 
+/**
+ * Compiling the bundle takes a third of a short command's time. The cache is the user's own, because
+ * Node's default is in the temporary folder, where another user could plant code.
+ */
+const withCompileCache = `var env = process.env;
+  var cache = env.XDG_CACHE_HOME || (env.HOME && env.HOME + '/.cache');
+  if (cache) require('node:module').enableCompileCache(cache + '/redis-k8s-chaos/compiled');
+  `;
+
 /** Plain old JavaScript: a Node of any age has to be able to read the remedy. */
 export function stubText(run: string, oldestNode: number): string {
   return `#!/usr/bin/env node
 'use strict';
 if (parseInt(process.versions.node, 10) >= ${oldestNode}) {
-  require('./index.cjs').${run}();
+  ${run === 'runCli' ? withCompileCache : ''}require('./index.cjs').${run}();
 } else {
   console.error(
     'redis-k8s-chaos needs Node 26 or newer; this is Node ' + process.versions.node + '. ' +
