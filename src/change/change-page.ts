@@ -9,7 +9,7 @@ import { commentFile } from '../report/comment.ts';
 import { answerCards } from '../report/html/answer-cards.ts';
 import { causes } from '../report/html/first-screen.ts';
 import { html, type Markup, nothing } from '../report/html/markup.ts';
-import { box, type Overview, overviewFile } from '../report/html/overview-page.ts';
+import { box, type Overview, overviewFile, overviewPage } from '../report/html/overview-page.ts';
 import { foldedSection } from '../report/html/section.ts';
 import { cardTable } from '../report/html/table.ts';
 import { commentBytes, withinLimit } from '../report/markdown.ts';
@@ -55,10 +55,21 @@ export function writeChangePage(
   }
   const stored = shownIn(withoutInputs(result));
   writeOverview(reportDir, changeOverview(stored, reportDir));
+  writeTexts(reportDir, stored);
+  return page;
+}
+
+/** Leaves what a check has found so far, in case it is stopped. Runs still write beside it, so it lists none. */
+export function writeUnfinishedPage(reportDir: string, result: ChangeResult): void {
+  const stored = shownIn(withoutInputs(result));
+  writeOwnFile(join(reportDir, overviewFile), overviewPage(changeOverview(stored, reportDir), []));
+  writeTexts(reportDir, stored);
+}
+
+function writeTexts(reportDir: string, stored: ChangeResult): void {
   const write = (name: string, text: string) => writeOwnFile(join(reportDir, name), text);
   write('summary.md', withinLimit(changeMarkdown(stored, 'summary'), overviewFile));
   write(commentFile, withinLimit(changeMarkdown(stored, 'comment'), 'the report', commentBytes));
-  return page;
 }
 
 function changeOverview(result: ChangeResult, reportDir: string): Overview {

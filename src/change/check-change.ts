@@ -3,29 +3,25 @@
 import { UsageError } from '../model/errors.ts';
 import { hasUpgrade, type Plan } from '../model/plan.ts';
 import { firstFew } from '../model/text/quantity.ts';
-import { refuseSharedCluster } from '../run/jobs/capacity.ts';
-import { openRuns, type RunsOptions } from '../trials/runs.ts';
+import { hasHostPath, refuseSharedCluster } from '../run/jobs/capacity.ts';
+import { openReportFolder } from '../stored/report-folder.ts';
+import type { Planning } from '../trials/planner.ts';
+import { jobsFor, openRuns, type RunsOptions } from '../trials/runs.ts';
 import type { Change } from './change.ts';
-import { writeChangePage } from './change-page.ts';
+import { writeChangePage, writeUnfinishedPage } from './change-page.ts';
 import { atChangedValue, differencesOf } from './compare/differences.ts';
 import { noteExcluded } from './compare/excluded.ts';
 import { readChange, withGuardsOfBase } from './compare/read-change.ts';
 import { editedPrograms } from './compare/render-edits.ts';
 import { secondRedis } from './compare/second-redis.ts';
 import { unconfinedText } from './compare/weaker-plan.ts';
-import {
-  type Block,
-  type ChangeContext,
-  type ChangeRequest,
-  ChangeState,
-  type RunningContext,
-} from './context.ts';
+import { type Block, type ChangeContext, type ChangeRequest, ChangeState } from './context.ts';
 import type { ChangeResult } from './result.ts';
 import { differenceTexts } from './result-text.ts';
 import { comparisonOf, notesOnFailures } from './standing.ts';
 import { blockAfter, openingWithDecided } from './steps/gate.ts';
 import { gateLint, lintChange } from './steps/lint-change.ts';
-import { runSteps, type StepContext } from './steps/run-steps.ts';
+import { type ChangeToTest, runSteps, stagesOf } from './steps/run-steps.ts';
 import { withSameNodes } from './steps/same-nodes.ts';
 
 /**
@@ -78,71 +74,126 @@ export async function checkChange(
     );
   const ofLint = linted && (await gateLint(linted, { ...context, change }));
   const toTest = { ...context, change: { ...change, whyRun }, linted, hasNewRoutes, differences };
-  const stop = ofLint ?? (running && (await gateRuns(toTest, running)));
-  state.notes.unshift(...notesOnFailures(state.failures, stop !== null));
-  const block = stop ?? gateGaps(context);
   const isUntested = whyRun === null && (change.isUnfollowed === true || unappliedEdits.length > 0);
   const { assumes } = plan.setup;
-  const { verdict, failures, notes, losesOldWrites } = state;
-  const found = {
-    verdict,
-    blocks: block !== null,
-    failures,
-    notes,
-    curedFacts: [...state.curedFacts],
+  const resultOf = ({ state: given, block: stop }: Standing): ChangeResult => {
+    const state = given.copy();
+    state.notes.unshift(...notesOnFailures(state.failures, stop !== null));
+    const block = stop ?? gateGaps({ ...context, state });
+    const { verdict, failures, notes, losesOldWrites } = state;
+    const found = {
+      verdict,
+      blocks: block !== null,
+      failures,
+      notes,
+      curedFacts: [...state.curedFacts],
+    };
+    // Lint alone shows only that a change is worse.
+    const isJudged = block?.isBlamed || state.runs.length > 0 || (whyRun === null && !isUntested);
+    return {
+      ...found,
+      comparison: change.base && isJudged ? comparisonOf(found, block?.isBlamed ?? false) : null,
+      losesOldWrites,
+      reason:
+        block?.reason ??
+        (isUntested
+          ? whyUntested(unappliedEdits)
+          : scopeOfPass(state, whyRun !== null, hasNewRoutes, running !== null)),
+      changed: whyRun !== null || isUntested,
+      isCompared: change.base !== null,
+      ...(assumes && { assumes }),
+      ...((change.edits || watchedChanges.length > 0) && { watchedChanges }),
+      upgradeVerdict: state.upgradeVerdict,
+      differences,
+      lint: linted && {
+        ...linted.result,
+        findings: linted.result.findings.map((one) => atChangedValue(one, differences)),
+      },
+      runs: state.runs,
+      ...(state.routes && { routes: state.routes }),
+      ...(state.failover && { failover: state.failover }),
+      warningsOfBase: [...state.warningsOfBase],
+      waysThrough: block?.waysThrough ?? [],
+    };
   };
-  // Lint alone shows only that a change is worse.
-  const isJudged = block?.isBlamed || state.runs.length > 0 || (whyRun === null && !isUntested);
-  const result: ChangeResult = {
-    ...found,
-    comparison: change.base && isJudged ? comparisonOf(found, block?.isBlamed ?? false) : null,
-    losesOldWrites,
-    reason:
-      block?.reason ??
-      (isUntested
-        ? whyUntested(unappliedEdits)
-        : scopeOfPass(state, whyRun !== null, hasNewRoutes, running !== null)),
-    changed: whyRun !== null || isUntested,
-    isCompared: change.base !== null,
-    ...(assumes && { assumes }),
-    ...((change.edits || watchedChanges.length > 0) && { watchedChanges }),
-    upgradeVerdict: state.upgradeVerdict,
-    differences,
-    lint: linted && {
-      ...linted.result,
-      findings: linted.result.findings.map((one) => atChangedValue(one, differences)),
-    },
-    runs: state.runs,
-    ...(state.routes && { routes: state.routes }),
-    ...(state.failover && { failover: state.failover }),
-    warningsOfBase: [...state.warningsOfBase],
-    waysThrough: block?.waysThrough ?? [],
-  };
+  const soFar = (standing: Standing) => writeUnfinishedPage(plan.reportDir, resultOf(standing));
+  const result = resultOf(
+    ofLint || !running ? { state, block: ofLint } : await gateRuns(toTest, running, soFar),
+  );
   const hasRun = !ofLint && (whyRun !== null || hasNewRoutes);
   const page = running && writeChangePage(plan.reportDir, result, hasRun);
   return page ? { ...result, page } : result;
 }
 
+interface Standing {
+  readonly state: ChangeState;
+  readonly block: Block | null;
+}
+
+/** @param soFar gets what the finished runs show while others are to come */
 async function gateRuns(
-  given: Omit<StepContext, 'runs'>,
+  given: ChangeToTest,
   options: RunsOptions,
-): Promise<Block | null> {
-  const { state, change, plan } = given;
+  soFar: (standing: Standing) => void,
+): Promise<Standing> {
+  const { change, signal } = given;
+  const say = (text: string) => options.progress.say(text);
   if (change.whyRun === null && !given.hasNewRoutes) {
     const text = 'a run would test the same as in the base';
     if (!change.isUnfollowed && !change.unappliedEdits?.length)
-      state.notes.push({ level: 'notice', title: 'no run', text });
-    return null;
+      given.state.notes.push({ level: 'notice', title: 'no run', text });
+    return { state: given.state, block: null };
   }
-  const runs = openRuns({ folder: plan.reportDir, expected: 1, writesPatch: true }, options);
-  const test = async (context: StepContext): Promise<Block | null> => {
-    const fitted = change.whyRun === null ? context : await withSameNodes(withOneRedis(context));
-    return runSteps({ ...context, ...fitted });
+  const context = change.whyRun === null ? given : await withSameNodes(withOneRedis(given), say);
+  const { plan } = context;
+  // An earlier run's report would pass for this check's.
+  if (change.whyRun === null) openReportFolder(plan.reportDir).useReserve();
+  const mayShare =
+    change.base && change.whyRun !== null && !change.base.source.objects.some(hasHostPath);
+  const jobs = mayShare ? await jobsFor(plan, given.jobs ?? null, signal) : 1;
+  const stages = await stagesOf(context, jobs);
+  say(`stages: ${stages.names.join(', ')}${jobs > 1 ? `; up to ${jobs} runs at once` : ''}`);
+
+  let { state } = context;
+  const judge = (runs: Planning) => {
+    state = context.state.copy();
+    return runSteps({ ...context, stages, state, runs });
   };
-  const block = await test({ ...given, runs }).finally(runs.close);
-  if (block || runs.leftovers.length === 0) return block;
+  let shown = '';
+  function onWait(running: readonly string[], waiting: readonly string[]): void {
+    const text = `running: ${running.join(', ')}${waiting.length > 0 ? `; left: ${waiting.join(', ')}` : ''}`;
+    if (text !== shown && running.length + waiting.length > 1) say(text);
+    shown = text;
+    leaveUnfinished([...running, ...waiting]);
+  }
+  function leaveUnfinished(lacking: readonly string[]): void {
+    // Until the fresh install has ended, the folder is that run's.
+    if (!state.fresh) return;
+    const unfinished = state.copy();
+    unfinished.judged('error');
+    soFar({ state: unfinished, block: notEnded(lacking) });
+  }
+  const runs = openRuns({ folder: plan.reportDir, jobs, writesPatch: true }, options);
+  const block = await runs
+    .follow(judge, onWait)
+    .finally(runs.close)
+    .catch((error: unknown) => {
+      if (signal.aborted) leaveUnfinished([]);
+      throw error;
+    });
+  if (block || runs.leftovers.length === 0) return { state, block };
   state.judged('error');
-  return blockAfter('error', runs.leftovers.join('; '));
+  return { state, block: blockAfter('error', runs.leftovers.join('; ')) };
+}
+
+function notEnded(names: readonly string[]): Block {
+  return {
+    reason:
+      names.length > 0
+        ? `the check has not ended, and still lacks ${firstFew(names, 3)}`
+        : 'the check was stopped before its end',
+    waysThrough: [{ text: 'Unless the check is still running, run it again.' }],
+  };
 }
 
 function whyUntested(unappliedEdits: readonly string[]): string {
@@ -197,7 +248,7 @@ function scopeOfPass(
 }
 
 /** A run tests one Redis, so beside a new one the check goes on with that of the base. */
-function withOneRedis(context: RunningContext<Change>): RunningContext<Change> {
+function withOneRedis(context: ChangeToTest): ChangeToTest {
   const { plan, source, state, change } = context;
   const second =
     change.base &&

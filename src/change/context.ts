@@ -6,7 +6,7 @@ import type { Finding } from '../model/verdict/finding.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
-import type { Runs } from '../trials/runs.ts';
+import type { Planning } from '../trials/planner.ts';
 import type { Trial } from '../trials/trial.ts';
 import type { Change, ComparedChange } from './change.ts';
 import type {
@@ -44,7 +44,7 @@ export interface Block {
   readonly isBlamed?: boolean;
 }
 
-/** What the stages have found so far. */
+/** What the stages have found so far. Each judgement of the finished runs fills a copy of its own. */
 export class ChangeState {
   verdict: Verdict = 'pass';
   upgradeVerdict: Verdict | 'skipped' = 'skipped';
@@ -61,6 +61,17 @@ export class ChangeState {
   readonly notes: Note[] = [];
   readonly curedFacts = new Set<string>();
   readonly warningsOfBase = new Set<string>();
+
+  copy(): ChangeState {
+    const { failures, runs, notes, curedFacts, warningsOfBase } = this;
+    return Object.assign(new ChangeState(), this, {
+      failures: [...failures],
+      runs: [...runs],
+      notes: [...notes],
+      curedFacts: new Set(curedFacts),
+      warningsOfBase: new Set(warningsOfBase),
+    });
+  }
 
   /** A later pass does not undo an inconclusive result that was tolerated. */
   judged(verdict: Verdict): void {
@@ -91,5 +102,5 @@ export interface ChangeContext extends ChangeRequest {
 
 export interface RunningContext<C extends Change = ComparedChange> extends ChangeContext {
   readonly change: C;
-  readonly runs: Runs;
+  readonly runs: Planning;
 }

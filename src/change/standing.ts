@@ -1,6 +1,6 @@
 /** How the change stands against its base, for the first line and its notes. Pure. */
 
-import { noMaster } from '../trials/failures.ts';
+import { type Failure, noMaster } from '../trials/failures.ts';
 import type { ChangeResult, ComparedFailure, Comparison, Note } from './result.ts';
 
 type State = ComparedFailure['state'];
@@ -23,7 +23,7 @@ export function comparisonOf(found: Found, isBlamed: boolean): Comparison | null
   return inState(found, 'unreached').length > 0 ? 'not-shown' : 'same';
 }
 
-const checksOf = (failures: readonly ComparedFailure[]): string =>
+const checksOf = (failures: readonly Failure[]): string =>
   [
     ...new Set(
       failures.map(({ check, subject }) =>
@@ -39,6 +39,11 @@ export function countedTexts(failures: readonly ComparedFailure[]): readonly str
     return `${step} (${change.failed} of ${change.runs} runs with the change${ofBase})`;
   });
   return [...groups].map(([counts, same]) => `${checksOf(same)} in ${counts}`);
+}
+
+export function gapTexts(gaps: readonly Failure[]): string {
+  const steps = [...Map.groupBy(gaps, ({ step }) => step)];
+  return steps.map(([step, same]) => `${checksOf(same)} in ${step}`).join('; ');
 }
 
 /** The first line after the verdict. */

@@ -93,6 +93,8 @@ export interface Takeover {
   /** When the old master reported that it was no longer a master. */
   readonly toUs: number;
   readonly text: string;
+  /** Sentinels or the cluster watch the masters, and were not seen to mark one as down. */
+  readonly isUnmarked?: true;
 }
 
 /** What the evidence says about one generator pod. Times are µs since run start. */

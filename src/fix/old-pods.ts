@@ -1,13 +1,16 @@
 /** A cure must pass a rollout, so where the old pods fail one, a run that avoids their defect decides. */
-import { relative } from 'node:path';
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
 import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 import { afterFailover, stepsOfRollout, withoutFailover } from '../trials/failover-first.ts';
 import { failuresIn, isSameFailure, upgradeChecks, withOpenRaces } from '../trials/failures.ts';
-import { setAside } from '../trials/runs.ts';
 import { failuresOf, hasStarted, idsOf, type RunPlan, type Trial } from '../trials/trial.ts';
-import { onFreshBase, type Upgraded, type UpgradeOptions } from '../trials/upgrade-runs.ts';
+import {
+  inPlaceOf,
+  onFreshBase,
+  type Upgraded,
+  type UpgradeOptions,
+} from '../trials/upgrade-runs.ts';
 
 interface Options extends UpgradeOptions {
   readonly controlName: string;
@@ -42,10 +45,10 @@ export async function avoidingOldPods(
 
 async function withoutRestart(ran: Upgraded, plan: Plan, options: Options): Promise<Upgraded> {
   const { run, freshInstall, withoutRestartName: name = ran.name } = options;
-  const { reportDir: aside } = name === ran.name ? setAside(ran, 'with-restart') : ran;
   const head = { name, purpose: 'the upgrade without a restart', freshInstall };
-  const next = await run(head, { ...plan, faults: { ...plan.faults, skipsOwnRestart: true } });
-  const warning = `Redis fails a restart (${idsOf(failuresOf(ran))}). This change restarts no Redis pod, so the upgrade without a restart decides; see ${relative('.', aside)}`;
+  const own = { ...plan, faults: { ...plan.faults, skipsOwnRestart: true } };
+  const [next, aside] = await inPlaceOf(ran, 'with-restart', { head, plan: own }, run);
+  const warning = `Redis fails a restart (${idsOf(failuresOf(ran))}). This change restarts no Redis pod, so the upgrade without a restart decides; see ${aside}`;
   const warnings = [...ran.warnings, ...(next.report.verdict === 'fail' ? [] : [warning])];
   return { ...next, isAfterFailover: false, warnings };
 }

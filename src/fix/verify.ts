@@ -7,13 +7,7 @@ import { type PlannedUpgrade, upgradeFromBase } from '../run/upgrade-from-base.t
 import { upgradeRefusal } from '../source/upgrade/render-upgrade.ts';
 import { baseRun } from '../stored/failed-run.ts';
 import { readEvents } from '../stored/stored-evidence.ts';
-import {
-  type CommandContext,
-  hasRoomForTwo,
-  openRuns,
-  takenOverText,
-  takeOver,
-} from '../trials/runs.ts';
+import { type CommandContext, jobsFor, openRuns, takenOverText, takeOver } from '../trials/runs.ts';
 import {
   hasStarted,
   type Review,
@@ -60,18 +54,18 @@ export async function patchAndVerify(
   if (taken) context.progress.say(`fix: ${takenOverText(taken)}`);
   const { seed } = taken?.report.run ?? input.plan;
   const plans = { original: { ...input.plan, seed }, patched: { ...patching.draft.plan, seed } };
-  const hasRoom = await hasRoomForTwo(input.plan, context.signal);
-  const series = { folder: input.plan.reportDir, expected: 3, writesPatch: false, taken };
-  const { run, runAhead, trials, notes, leftovers, close } = openRuns(series, context);
+  const jobs = await jobsFor(input.plan, null, context.signal);
+  const series = { folder: input.plan.reportDir, expected: 3, jobs, writesPatch: false, taken };
+  const { run, round, trials, notes, leftovers, close } = openRuns(series, context);
   const needsMigration = (): boolean =>
     patching.migration({ observed: [], isRolloutTested: true }) !== null;
   // Any round may be the last, so its upgrade begins as soon as its fresh install stands.
   const runRound: RunPlan = async (head, plan) => {
     const [before] = trials;
     const isJudged = before && before.report.verdict !== 'error';
-    const isEarly = hasRoom && isJudged && hasStarted(before) && !needsMigration();
+    const isEarly = jobs > 1 && isJudged && hasStarted(before) && !needsMigration();
     const upgrade = isEarly && (await upgradeToDraft(input, plans, context.signal));
-    return runAhead(head, plan, upgrade ? earlyUpgrade(upgrade, before) : null);
+    return round(head, plan, upgrade ? earlyUpgrade(upgrade, before) : null);
   };
   const rollOut = async (round: PassedRound): Promise<Review | null> => {
     if (round.before.report.verdict === 'error')

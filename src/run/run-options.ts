@@ -1,4 +1,5 @@
 import type { FreshInstallEvent } from '../model/event/settings.ts';
+import type { FaultList } from '../model/fault-step.ts';
 import type { Plan, ProviderName, SetupPlan } from '../model/plan.ts';
 import type { Report } from '../model/report.ts';
 import type { Verification } from '../model/verdict/fix.ts';
@@ -63,6 +64,9 @@ export interface Installed extends Pick<SetupPlan, 'foundLogin'> {
   /** Whether this tool had to form the cluster. */
   readonly formedByTool: boolean;
   readonly freshInstall: FreshInstallEvent;
+  readonly environment: Pick<Report['environment'], 'provider' | 'topology'>;
+  /** The run may still add the forced election. */
+  readonly faultList: FaultList;
 }
 
 export interface ProviderContext extends ProviderOptions {

@@ -9,6 +9,7 @@ import type { Report } from '../model/report.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import { mayReturnEarly } from '../report/text/return-text.ts';
+import type { Installed } from '../run/run-options.ts';
 import { withFailoverFirst } from '../run/suite/choice.ts';
 import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 import { rolloutStep, type StepOf } from './failures.ts';
@@ -19,7 +20,10 @@ export function hasManagedFailover({ environment }: Report): boolean {
 }
 
 /** Whether the running servers had a replica, and Sentinels or a cluster to elect it. */
-export function wouldElect({ servers, report }: Trial): boolean {
+export function wouldElect({
+  servers,
+  report,
+}: Pick<Trial, 'servers'> & { readonly report: Pick<Installed, 'environment'> }): boolean {
   const replicas = servers.some(({ role }) => role === 'replica') ? 'yes' : 'no';
   return expectsElection({ replicas, elector: electorOf(report.environment.topology) }) === true;
 }

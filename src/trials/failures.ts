@@ -67,10 +67,37 @@ export const upgradeChecks: readonly CheckId[] = [
 export const namedKinds: readonly string[] = ['page', 'workload', 'probe'];
 
 export function failuresIn(
-  { checks, faults, faultList }: Report,
-  stepOf: StepOf = stepsOfList(faultList),
+  report: Report,
+  stepOf: StepOf = stepsOfList(report.faultList),
 ): readonly SeenFailure[] {
-  return checks.filter(isFailure).flatMap((finding) => {
+  return inSteps(report.checks.filter(isFailure), report, stepOf);
+}
+
+/** The checks that stayed undecided, named as failures are. One of a fault that does not count is the run's. */
+export function gapsIn(report: Report, stepOf: StepOf): readonly SeenFailure[] {
+  const open = report.checks.filter((one) => one.verdict === 'inconclusive' && !one.expectedRed);
+  return inSteps(open, report, (id) => stepOf(id) ?? stepOf());
+}
+
+/** A check that passed in a step, or with a null `step` in the whole run. */
+export interface Pass {
+  readonly check: CheckId;
+  readonly step: string | null;
+}
+
+export function passesIn({ checks }: Report, stepOf: StepOf): readonly Pass[] {
+  return checks.flatMap(({ id: check, verdict, faultId }) => {
+    const step = faultId === undefined ? null : stepOf(faultId)?.step;
+    return verdict === 'pass' && step !== undefined ? { check, step } : [];
+  });
+}
+
+function inSteps(
+  findings: readonly Finding[],
+  { faults }: Report,
+  stepOf: StepOf,
+): readonly SeenFailure[] {
+  return findings.flatMap((finding) => {
     const { id: check, faultId, faultIds } = finding;
     // A client's failure is one of the whole run, which ended with its last fault.
     const last = checkTraits[check].breaks === 'service' ? faults.at(-1)?.id : undefined;

@@ -1,26 +1,21 @@
-/** Names, counts, repeats and sets aside the runs of `fix`, `fix --base` and the required check. */
+/** Names and counts the runs of `fix`, `fix --base` and the required check. */
 import { join, resolve } from 'node:path';
 import * as patchLint from '../lint/proposals.ts';
 import { lintSettings } from '../lint/reported.ts';
-import { InterruptedError, WriteError } from '../model/errors.ts';
-import type { ServerSettings } from '../model/event/settings.ts';
-import { canonicalJson } from '../model/json-value.ts';
 import type { Plan } from '../model/plan.ts';
 import { ranAgainText } from '../model/suite.ts';
-import { discardRun, moveOwnFiles } from '../platform/own-files.ts';
 import { checkPlan } from '../run/check-plan.ts';
-import { defaultJobs, takesCore } from '../run/jobs/capacity.ts';
-import { runAgainAlone } from '../run/jobs/run-again.ts';
-import { openRunner, type Runner, type Task, type TaskResult } from '../run/jobs/runner.ts';
-import { needsSecondRun } from '../run/jobs/second-run.ts';
+import { defaultJobs, takesCore, whyAllAlone } from '../run/jobs/capacity.ts';
+import { openRunner, type Runner, type Task } from '../run/jobs/runner.ts';
 import { type Launch, launch, newRunId } from '../run/launch.ts';
 import type { Installed } from '../run/run-options.ts';
 import type { Progress } from '../run/watch/progress.ts';
 import type { Source } from '../source/source.ts';
 import { chooseProvider } from '../source/target/choose-provider.ts';
 import { baseRun, failedRunOf } from '../stored/failed-run.ts';
-import { readEvents } from '../stored/stored-evidence.ts';
-import type { RunHead, RunPlan, Trial } from './trial.ts';
+import { type Following, installedServers, moveAside, openExecutor } from './executor.ts';
+import type { Deployment, Judgement, Planning } from './planner.ts';
+import type { RunHead, Trial } from './trial.ts';
 
 export interface CommandContext {
   readonly stateDir: string;
@@ -33,23 +28,24 @@ export interface CommandContext {
 export interface RunsOptions extends CommandContext, Pick<Task, 'invocation'> {
   /** Names the shared journal and kind cluster. */
   readonly id?: string;
-  /** Lets the command add to each run in its own process, which is every run that is made alone. */
+  /** Lets the command add to each run in its own process, which with several jobs is only the first. */
   readonly launchOf?: (head: RunHead) => Launch;
   /** For tests. */
   readonly runner?: Runner;
 }
 
 /** The run that would follow if the present one passes. */
-export type NextRun = (installed: Installed) => Parameters<RunPlan>;
+export type NextRun = (installed: Installed) => Deployment;
 
-export interface Runs {
-  readonly run: RunPlan;
+/** Its `run` makes the run and waits for it, so nothing is expected early. */
+export interface Runs extends Planning {
+  /** Makes the runs that a judgement asks for and expects, side by side where there are jobs. */
+  follow<Result>(judge: Judgement<Result>, onWait?: Following['onWait']): Promise<Result>;
   /**
-   * Makes a run that an upgrade follows. `next` begins early, at the first fault, and both have ended
-   * when this returns. `run` answers with the early result only if it is asked for that very run.
+   * Makes a round of `fix`. `next` begins at its first fault, and both have ended when this returns.
+   * `run` answers with the early result only if it is asked for that very run.
    */
-  runAhead(head: RunHead, plan: Plan, next: NextRun | null): Promise<Trial>;
-  say(text: string): void;
+  round(head: RunHead, plan: Plan, next: NextRun | null): Promise<Trial>;
   readonly trials: readonly Trial[];
   /** Says which runs had to be made again. */
   readonly notes: readonly string[];
@@ -60,29 +56,31 @@ export interface Runs {
 
 interface Series {
   readonly folder: string;
-  /** The usual number of runs. */
-  readonly expected: number;
+  /** The usual number of runs, if there is one. */
+  readonly expected?: number;
+  readonly jobs?: number;
   readonly writesPatch: boolean;
   /** Stands for the run of its name. */
   readonly taken?: Trial | null;
 }
 
-/** Each run gets a new deployment. On kind they share one cluster. */
+/** Each run gets a new deployment. On kind, the runs of one job share a cluster. */
 export function openRuns(
-  { folder, expected, writesPatch, taken }: Series,
+  { folder, expected, jobs = 1, writesPatch, taken }: Series,
   options: RunsOptions,
 ): Runs {
   const { progress, signal, invocation, id = newRunId(), launchOf = () => launch } = options;
-  const runner = options.runner ?? openRunner({ ...options, id, jobs: 2, lintSettings, patchLint });
+  const runner = options.runner ?? openRunner({ ...options, id, jobs, lintSettings, patchLint });
   const absolute = resolve(folder);
   const trials = taken ? [taken] : [];
   const notes: string[] = [];
   const leftovers: string[] = [];
-  let early: { readonly task: Task; readonly result: Promise<TaskResult | null> } | null = null;
+  const say = (text: string) => progress.say(text);
   let lastRound: string | null = null;
   let started = trials.length;
 
-  function taskOf({ purpose: _, isMain, isBeside: __, ...head }: RunHead, plan: Plan): Task {
+  function taskOf({ head: given, plan }: Deployment): Task {
+    const { purpose: _, setsAside: __, isMain, ...head } = given;
     // A base's run has another working folder.
     const root = resolve(head.cwd ?? '.', folder) === absolute ? folder : absolute;
     return {
@@ -94,121 +92,90 @@ export function openRuns(
     };
   }
 
-  function start(task: Task, purpose: string, beside?: Partial<Task>): Promise<TaskResult> {
-    const total = Math.max(expected, ++started + Number(task.name === lastRound));
-    progress.say(
-      `${task.title} (run ${started} of about ${total}, in ${task.plan.reportDir}): testing ${purpose}`,
-    );
-    return runner.inTurn(
-      () => beside === undefined,
-      (run) => run({ ...task, ...beside }),
-    );
-  }
-
-  async function startWithNext(task: Task, purpose: string, next: NextRun): Promise<TaskResult> {
-    const stop = new AbortController();
-    const onFirstFault = (installed: Installed): void => {
-      const [head, plan] = next(installed);
-      const own = taskOf(head, plan);
-      // An error comes again, and is reported, when the run is asked for.
-      const result = start(own, head.purpose, { signal: stop.signal }).catch(() => null);
-      early = { task: own, result };
-    };
-    let first: TaskResult | undefined;
-    try {
-      first = await start(task, purpose, { onFirstFault });
-      return first;
-    } finally {
-      if (first?.report.verdict !== 'pass')
-        stop.abort(new InterruptedError(`${task.name} did not pass`));
-      // The early run reads files that the caller may change next.
-      if ((await early?.result)?.failure !== null || stop.signal.aborted) dropEarly();
-    }
-  }
-
-  function dropEarly(): void {
-    if (early) discardRun(early.task.plan.reportDir);
-    early = null;
-  }
-
-  function takeEarly(task: Task): Promise<TaskResult | null> | null {
-    if (early?.task.name !== task.name) return null;
-    const same = canonicalJson(early.task) === canonicalJson(task) ? early.result : null;
-    if (!same) dropEarly();
-    early = null;
-    return same;
-  }
-
-  async function decide(task: Task, result: TaskResult): Promise<TaskResult> {
-    if (!needsSecondRun(result)) return result;
-    const { ranAgain, ...decided } = await runAgainAlone(runner, task, result, () => {
-      if (!signal.aborted) progress.say(`${task.title} again, alone, because the host stalled`);
-      return !signal.aborted;
-    });
-    if (ranAgain) notes.push(ranAgainText(task.name, ranAgain));
-    return decided;
-  }
-
-  async function run(head: RunHead, plan: Plan, next: NextRun | null = null): Promise<Trial> {
-    const { name, purpose, isBeside } = head;
-    if (taken?.name === name) return taken;
-    const task = { ...taskOf(head, plan), ...(!isBeside && { launch: launchOf(head) }) };
-    const result =
-      (await takeEarly(taskOf(head, plan))) ??
-      (await (next
-        ? startWithNext(task, purpose, next)
-        : start(task, purpose, isBeside ? {} : undefined)));
-    const { report, failure, reported } = await decide(task, result);
-    signal.throwIfAborted();
-    progress.say(`${task.title}: ${report.verdict}`);
-    const { reportDir } = task.plan;
-    const servers = failure instanceof WriteError ? [] : installedServers(reportDir);
-    const trial = { name, reportDir, report, failure, reported, servers };
-    trials.push(trial);
-    return trial;
-  }
+  const { follow, discardUnused } = openExecutor({
+    runner,
+    signal,
+    taskOf,
+    launchOf,
+    say,
+    onStart({ name, title, plan }, { purpose }) {
+      const total = Math.max(expected ?? 0, ++started + Number(name === lastRound));
+      const count = expected ? `run ${started} of about ${total}, ` : '';
+      say(`${title} (${count}in ${plan.reportDir}): testing ${purpose}`);
+    },
+    onUse(trial, { ranAgain }) {
+      trials.push(trial);
+      if (ranAgain) notes.push(ranAgainText(trial.name, ranAgain));
+    },
+  });
 
   return {
     trials,
     notes,
     leftovers,
-    run,
-    say: (text) => progress.say(text),
-    runAhead(head, plan, next) {
-      dropEarly();
+    say,
+    installed: null,
+    expect() {},
+    follow: (judge, onWait) => follow(judge, { jobs, ...(onWait && { onWait }) }),
+    async run(head, plan) {
+      if (taken?.name === head.name) return taken;
+      if (head.setsAside) moveAside(taskOf({ head, plan }).plan.reportDir, head.setsAside);
+      return follow((runs) => runs.run(head, plan), { jobs: 1 });
+    },
+    round(head, plan, next) {
+      discardUnused();
       // The runs that followed a round may follow the next too, so they give up their names.
       const at = trials.findIndex(({ name }) => name === lastRound);
       if (at >= 0)
         trials.push(...trials.splice(at + 1).map((one) => setAside(one, `of-${lastRound}`)));
       lastRound = head.name;
-      return run(head, plan, next);
+      let early: Deployment | null = null;
+      const judge: Judgement<Trial> = async ({ installed, expect, run }) => {
+        early = next && installed ? next(installed) : null;
+        if (early) expect(early, 'needed');
+        const trial = await run(head, plan);
+        if (trial.report.verdict !== 'pass') early = null;
+        return trial;
+      };
+      // The early run reads files that the caller may change next.
+      return follow(judge, { jobs: next ? jobs : 1, finishes: () => early });
     },
     async close() {
       leftovers.push(...(await runner.close()));
-      for (const text of leftovers) progress.say(text);
-      dropEarly();
+      for (const text of leftovers) say(text);
+      discardUnused();
     },
   };
 }
 
 /** Frees a run's name and folder for another run. */
-export function setAside(trial: Trial, suffix: string): Trial {
-  const reportDir = `${trial.reportDir}-${suffix}`;
-  discardRun(reportDir);
-  moveOwnFiles(trial.reportDir, reportDir);
-  discardRun(trial.reportDir);
-  return { ...trial, name: `${trial.name}-${suffix}`, reportDir };
+function setAside(trial: Trial, suffix: string): Trial {
+  return {
+    ...trial,
+    name: `${trial.name}-${suffix}`,
+    reportDir: moveAside(trial.reportDir, suffix),
+  };
 }
 
-/** Whether the machine carries two runs. False for an invalid plan, which the first run reports. */
-export async function hasRoomForTwo(plan: Plan, signal: AbortSignal): Promise<boolean> {
-  const { name } = plan.provider;
-  if ((name !== 'auto' && name !== 'embedded') || takesCore(plan)) return false;
+/**
+ * How many runs of this plan go side by side: as many as were asked for, or else as the machine
+ * carries. It is 1 for an invalid plan, which the first run reports.
+ */
+export async function jobsFor(
+  plan: Plan,
+  asked: number | null,
+  signal: AbortSignal,
+): Promise<number> {
+  const mayShare = asked === null ? ['auto', 'embedded'].includes(plan.provider.name) : asked > 1;
+  if (!mayShare || plan.keep !== 'never' || takesCore(plan)) return 1;
   try {
     const { setup } = await checkPlan(plan, signal);
-    return defaultJobs(plan, { provider: await chooseProvider(plan, signal, setup), setup }) > 1;
+    if (whyAllAlone(plan, setup) !== null) return 1;
+    return (
+      asked ?? defaultJobs(plan, { provider: await chooseProvider(plan, signal, setup), setup })
+    );
   } catch {
-    return false;
+    return 1;
   }
 }
 
@@ -232,8 +199,4 @@ export async function takeOver(
 
 export function takenOverText({ report: { run } }: Trial): string {
   return `${baseRun} is the failed run ${run.id} of ${run.startedAt}, taken over with its seed ${run.seed}`;
-}
-
-function installedServers(reportDir: string): readonly ServerSettings[] {
-  return readEvents(reportDir).find((event) => event.kind === 'server-settings')?.servers ?? [];
 }

@@ -28,8 +28,18 @@ export interface RunHead extends Pick<Order, 'freshInstall' | 'newImages' | 'tri
   readonly purpose: string;
   /** The report goes into the command's own folder, and not into the subfolder `name`. */
   readonly isMain?: boolean;
-  /** It may share the machine, and has a process of its own. */
-  readonly isBeside?: boolean;
+  /** It takes the name of an earlier run, whose folder gets this suffix. */
+  readonly setsAside?: string;
+}
+
+/** Remembers what is read from a run's evidence, because a check judges its runs again and again. */
+export function oncePerRun<T>(read: (trial: Trial) => T): (trial: Trial) => T {
+  const results = new WeakMap<Report['run'], { readonly value: T }>();
+  return (trial) => {
+    const result = results.get(trial.report.run) ?? { value: read(trial) };
+    results.set(trial.report.run, result);
+    return result.value;
+  };
 }
 
 export type RunPlan = (head: RunHead, plan: Plan) => Promise<Trial>;

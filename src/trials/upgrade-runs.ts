@@ -12,7 +12,8 @@ import {
   reachedRollout,
   startsAfterFailover,
 } from './failover-first.ts';
-import { type NextRun, setAside } from './runs.ts';
+import type { Deployment } from './planner.ts';
+import type { NextRun } from './runs.ts';
 import { failuresOf, hasStarted, idsOf, type RunPlan, type Trial } from './trial.ts';
 
 export interface UpgradeOptions extends EarlierRuns {
@@ -41,11 +42,13 @@ export function earlyUpgrade(upgrade: PlannedUpgrade | string, before?: Trial): 
   };
 }
 
-function firstRun(upgrade: PlannedUpgrade, runs: EarlierRuns): Parameters<RunPlan> {
+function firstRun(upgrade: PlannedUpgrade, runs: EarlierRuns): Deployment {
   const head = { name: upgradeFault, purpose: 'the upgrade', freshInstall: runs.freshInstall };
-  return startsAfterFailover(upgrade, runs)
-    ? [{ ...head, purpose: 'the upgrade after a failover' }, afterFailover(upgrade.plan, false)]
-    : [head, upgrade.plan];
+  if (!startsAfterFailover(upgrade, runs)) return { head, plan: upgrade.plan };
+  return {
+    head: { ...head, purpose: 'the upgrade after a failover' },
+    plan: afterFailover(upgrade.plan, false),
+  };
 }
 
 /** A failover that fails ends its run, because its damage could hide that of the rollout. */
@@ -54,8 +57,9 @@ export async function runUpgrade(
   options: UpgradeOptions,
 ): Promise<Upgraded> {
   const isAfterFailover = startsAfterFailover(upgrade, options);
+  const { head, plan } = firstRun(upgrade, options);
   const ran = {
-    ...(await options.run(...firstRun(upgrade, options))),
+    ...(await options.run(head, plan)),
     isAfterFailover,
     warnings: [],
   };
@@ -81,8 +85,23 @@ export async function onFreshBase(
   { run, freshInstall, freshBaseName: name = ran.name }: UpgradeOptions,
   why: string | null,
 ): Promise<Upgraded> {
-  const { reportDir } = name === ran.name ? setAside(ran, 'after-failover') : ran;
-  const warning = `${why}, so the upgrade of a fresh base decides; see ${relative('.', reportDir)}`;
-  const next = await run({ name, purpose: 'the upgrade of a fresh base', freshInstall }, plan);
+  const head = { name, purpose: 'the upgrade of a fresh base', freshInstall };
+  const [next, aside] = await inPlaceOf(ran, 'after-failover', { head, plan }, run);
+  const warning = `${why}, so the upgrade of a fresh base decides; see ${aside}`;
   return { ...next, isAfterFailover: false, warnings: why === null ? [] : [warning] };
+}
+
+/**
+ * Makes a run that decides instead of `ran`, which gets the suffix if both have one name.
+ * @returns that run, and the folder of `ran`
+ */
+export async function inPlaceOf(
+  ran: Trial,
+  suffix: string,
+  { head, plan }: Deployment,
+  run: RunPlan,
+): Promise<readonly [Trial, string]> {
+  if (head.name !== ran.name) return [await run(head, plan), relative('.', ran.reportDir)];
+  const next = await run({ ...head, setsAside: suffix }, plan);
+  return [next, relative('.', `${next.reportDir}-${suffix}`)];
 }

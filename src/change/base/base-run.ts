@@ -4,7 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../model/errors.ts';
 import type { Plan } from '../../model/plan.ts';
 import { withGuardsOf } from '../../plan/resolve.ts';
-import type { RunHead, Trial } from '../../trials/trial.ts';
+import type { Deployment } from '../../trials/planner.ts';
+import type { RunHead } from '../../trials/trial.ts';
 import type { RunningContext } from '../context.ts';
 import { inBase } from './base-checkout.ts';
 
@@ -42,13 +43,7 @@ export async function withBasePlan<Result>(
   return inBase(context.base, () => run(plan));
 }
 
-/** A run beside another has a process of its own, so this one can stay in its folder. */
-export function runInBase(
-  { base, runs }: RunningContext,
-  head: RunHead,
-  plan: Plan,
-): Promise<Trial> {
-  return head.isBeside
-    ? runs.run({ ...head, cwd: resolve(base) }, plan)
-    : inBase(base, () => runs.run(head, plan));
+/** A deployment whose relative paths lead to the base's files. */
+export function ofBase({ base }: Pick<Context, 'base'>, head: RunHead, plan: Plan): Deployment {
+  return { head: { ...head, cwd: resolve(base) }, plan };
 }

@@ -1,29 +1,27 @@
-/** The required check's one rule: which failures are the change's, and which run is needed next. Pure. */
+/** The required check's one rule: whose each failure is, what the verdict is, and which run is next. Pure. */
 
-import { type CheckId, checkTraits } from '../../model/verdict/checks.ts';
+import { checkTraits } from '../../model/verdict/checks.ts';
 import {
-  installStep,
   isSameFailure,
   rolloutStep,
   type SeenFailure,
   upgradeChecks,
 } from '../../trials/failures.ts';
 import type { ComparedFailure } from '../result.ts';
+import {
+  countsFor,
+  distinct,
+  failedAt,
+  failsStep,
+  has,
+  hides,
+  isByStall,
+  leavesOpen,
+  type Outcome,
+  passes,
+} from './outcome.ts';
 
 export type Side = 'change' | 'base';
-
-/** What one run of one side showed. */
-export interface Outcome {
-  readonly failures: readonly SeenFailure[];
-  /** The checks that are inconclusive. */
-  readonly open: readonly CheckId[];
-  /** False if the run has no verdict, or a stall left a part of it undecided. */
-  readonly isDecided: boolean;
-  /** The run is itself the repeat of an undecided one. */
-  readonly isRepeat?: boolean;
-  /** The rank of the last fault that it met, which may come after a failure. */
-  readonly reached?: number;
-}
 
 export interface Decision {
   /** The runs that a block would still need, the most telling first; empty with a verdict. */
@@ -34,35 +32,45 @@ export interface Decision {
   readonly compared: readonly ComparedFailure[];
   /** The place of the change's run that shows the verdict. */
   readonly shownBy: number;
+  /** What that run leaves undecided as the base does, and what only it leaves undecided. */
+  readonly untested: readonly SeenFailure[];
+  readonly undecided: readonly SeenFailure[];
+  /** A stall on either side is a reason of those, so another check may decide them. */
+  readonly isStalled: boolean;
+}
+
+interface Sides {
+  readonly change: readonly Outcome[];
+  readonly base: readonly Outcome[];
+  /** False if the base cannot serve as a control. */
+  readonly hasControl: boolean;
 }
 
 /** A race of any probability p passes both tests in at most p²(1 − p)³ of all checks, or 3.5 %. */
 const runsNeeded = { change: 2, base: 3 };
 
-const has = (failure: SeenFailure) => (run: Outcome) =>
-  run.failures.some((one) => isSameFailure(one, failure));
-const failsStep =
-  ({ step }: SeenFailure) =>
-  (run: Outcome) =>
-    run.failures.some((one) => one.step === step);
-
-/** The rank of a run's first failure. A check of the whole run is before no step. */
-function failedAt({ failures }: Outcome): number {
-  const inSteps = failures.filter(({ step, rank }) => step !== installStep || rank === 0);
-  return Math.min(...inSteps.map(({ rank }) => rank));
+/** @param control the runs of the base; null if it cannot serve as a control */
+export function blame(change: readonly Outcome[], control: readonly Outcome[] | null): Decision {
+  const sides = { change, base: control ?? [], hasControl: control !== null };
+  const failures = distinct(change).filter(({ finding }) => sides.hasControl || !finding.isRace);
+  const suspects = failures.filter((one) => standingOf(one, sides) === 'suspect');
+  const [blamed] = suspects.filter((one) => missingFor(one, sides).length === 0);
+  const proof = suspects.length > 0 ? -1 : change.findIndex((run) => isProof(run, sides));
+  const verdict = blamed ? 'fail' : proof >= 0 ? 'pass' : 'inconclusive';
+  const shownBy = blamed ? change.findIndex(has(blamed)) : proof >= 0 ? proof : change.length - 1;
+  const shown = change[shownBy] as Outcome;
+  const undecided = ownGaps(shown, sides);
+  return {
+    verdict,
+    next: verdict === 'inconclusive' ? nextRuns(suspects, sides) : [],
+    suspects,
+    compared: comparedFailures(failures, sides),
+    shownBy,
+    untested: openGaps(shown, sides).filter((gap) => !undecided.includes(gap)),
+    undecided,
+    isStalled: undecided.some((gap) => isByStall(gap) || sides.base.some(stalledAt(gap))),
+  };
 }
-
-/** The rank of the last step that a run with a failure shows. */
-export function endedAt(run: Outcome): number {
-  const first = failedAt(run);
-  return first === 0 ? 0 : Math.max(first, run.reached ?? 0);
-}
-
-/** Whether the run's own failure kept it from showing that one. */
-const hides =
-  ({ rank, check }: SeenFailure) =>
-  (run: Outcome) =>
-    endedAt(run) < rank || (run.failures.length > 0 && run.open.includes(check));
 
 /** Lost writes and consistency violations count at once. */
 function needsRepeat({ check, finding }: SeenFailure): boolean {
@@ -70,91 +78,77 @@ function needsRepeat({ check, finding }: SeenFailure): boolean {
   return finding.isRace === true || !isOfData;
 }
 
-/** @param control the runs of the base; null if it cannot serve as a control */
-export function blame(change: readonly Outcome[], control: readonly Outcome[] | null): Decision {
-  const base = control ?? [];
-  const counted = change.filter(({ isDecided, failures }) => isDecided || failures.length > 0);
-  const controls = base.filter(({ isDecided }) => isDecided);
-  const failures = distinct(counted).filter(({ finding }) => control !== null || !finding.isRace);
+/** A run that left a check undecided says nothing against another run's failure of it. */
+function judging(one: SeenFailure, runs: readonly Outcome[]): readonly Outcome[] {
+  return runs.filter((run) => has(one)(run) || (countsFor(one)(run) && !leavesOpen(one)(run)));
+}
 
-  const isOld = (one: SeenFailure) => base.some(has(one));
-  const isUnreached = (one: SeenFailure) =>
-    controls.length >= runsNeeded.base && controls.every(hides(one));
-  // A run that left a check undecided says nothing against another run's failure of it.
-  const judging = (one: SeenFailure) =>
-    counted.filter((run) => has(one)(run) || !run.open.includes(one.check));
-  const recurs = (one: SeenFailure) =>
-    !needsRepeat(one) ||
-    judging(one).every(has(one)) ||
-    (judging(one).every(failsStep(one)) && !base.some(failsStep(one)));
-  const suspects = failures.filter(
-    (one) => control === null || (!isOld(one) && !isUnreached(one) && recurs(one)),
-  );
-  const missingFor = (one: SeenFailure): readonly Side[] => {
-    if (control === null) return [];
-    const ofChange = times(
-      'change',
-      needsRepeat(one) ? runsNeeded.change - judging(one).length : 0,
-    );
-    if (upgradeChecks.includes(one.check)) return ofChange;
-    const ofBase = times('base', runsNeeded.base - controls.length);
-    // One run of the base clears most failures, and one that ends earlier will likely do so again.
-    if (controls.length === 0) return ['base'];
-    return controls.every(hides(one)) ? ofBase : [...ofChange, ...ofBase];
-  };
-  const blamed = suspects.filter((one) => missingFor(one).length === 0);
-  // What the base leaves undecided too is no gap of the change's.
-  const isProof = (run: Outcome) =>
-    run.isDecided &&
-    run.open.every((id) =>
-      base.some((one) => one.open.includes(id) || failedAt(one) < failedAt(run)),
-    );
+/** How a failure of the change stands by the runs so far. */
+function standingOf(
+  one: SeenFailure,
+  { change, base, hasControl }: Sides,
+): 'old' | 'unreached' | 'unproven' | 'suspect' {
+  if (!hasControl) return 'suspect';
+  if (base.some(has(one))) return 'old';
+  const controls = base.filter(countsFor(one));
+  if (controls.length >= runsNeeded.base && controls.every(hides(one))) return 'unreached';
+  const runs = judging(one, change);
+  const recurs = runs.every(has(one)) || (runs.every(failsStep(one)) && !base.some(failsStep(one)));
+  return recurs || !needsRepeat(one) ? 'suspect' : 'unproven';
+}
 
-  const tally = (runs: readonly Outcome[], one: SeenFailure) => ({
-    failed: runs.filter(has(one)).length,
-    runs: runs.filter((run) => run.isDecided || run.failures.length > 0).length,
-  });
-  // A rollout stops the base's pods on both sides, so it cannot show a cure.
-  const isCured = (one: SeenFailure) =>
-    one.step !== rolloutStep &&
-    controls.every(has(one)) &&
-    counted.length > 0 &&
-    !counted.some(hides(one));
-  const stateOf = (one: SeenFailure): ComparedFailure['state'] => {
-    if (!failures.includes(one)) return isCured(one) ? 'cured' : 'old';
-    if (isOld(one)) return 'old';
-    if (isUnreached(one)) return 'unreached';
-    return control !== null && blamed.includes(one) ? 'new' : 'unproven';
-  };
-  const onlyInBase = distinct(base).filter((one) => !counted.some(has(one)));
-  const compared = [...failures, ...onlyInBase].map((one) => ({
-    check: one.check,
-    step: one.step,
-    subject: one.subject,
-    message: one.finding.headline ?? one.finding.observed,
-    cause: one.finding.cause?.id ?? null,
-    state: stateOf(one),
-    change: tally(counted, one),
-    base: tally(base, one),
-  }));
-  const found = { next: [], suspects, compared };
+/** The runs without which a suspect cannot be blamed. */
+function missingFor(one: SeenFailure, { change, base, hasControl }: Sides): readonly Side[] {
+  if (!hasControl) return [];
+  const repeats = needsRepeat(one) ? runsNeeded.change - judging(one, change).length : 0;
+  const ofChange = times('change', repeats);
+  if (upgradeChecks.includes(one.check)) return ofChange;
+  const controls = base.filter(countsFor(one));
+  const ofBase = times('base', runsNeeded.base - controls.length);
+  // One run of the base clears most failures, and one that ends earlier will likely do so again.
+  if (controls.length === 0) return ['base'];
+  return controls.every(hides(one)) ? ofBase : [...ofChange, ...ofBase];
+}
 
-  if (blamed[0]) return { ...found, verdict: 'fail', shownBy: change.findIndex(has(blamed[0])) };
-  if (suspects.length === 0 && change.some(isProof))
-    return { ...found, verdict: 'pass', shownBy: change.findIndex(isProof) };
-  const [next = ['change']] = suspects.map(missingFor).toSorted((a, b) => a.length - b.length);
-  const isSpent =
-    next[0] === 'base'
-      ? isOutOfRepeats(base, ({ isDecided }) => isDecided)
-      : isOutOfRepeats(change, (run) =>
-          suspects.length > 0 ? suspects.every((one) => judging(one).includes(run)) : isProof(run),
-        );
-  return {
-    ...found,
-    next: isSpent ? [] : next,
-    verdict: 'inconclusive',
-    shownBy: change.length - 1,
-  };
+const stalledAt = (gap: SeenFailure) => (run: Outcome) =>
+  run.gaps.some((one) => isSameFailure(one, gap) && isByStall(one));
+
+/** The gaps of a run that no other run of the change has decided. One that ended early has more than it names. */
+function openGaps({ gaps, isCut }: Outcome, { change }: Sides): readonly SeenFailure[] {
+  return isCut ? gaps : gaps.filter((gap) => !change.some(passes(gap)));
+}
+
+/** What the base leaves undecided too, or fails, is no gap of the change's. A stall excuses nothing. */
+function ownGaps(run: Outcome, sides: Sides): readonly SeenFailure[] {
+  const shares = (gap: SeenFailure) => (other: Outcome) =>
+    has(gap)(other) ||
+    other.gaps.some((one) => isSameFailure(one, gap) && !isByStall(one)) ||
+    (run.failures.length > 0 && failedAt(other) < failedAt(run));
+  const controls = sides.base.filter(({ hasVerdict }) => hasVerdict);
+  return openGaps(run, sides).filter((gap) => isByStall(gap) || !controls.some(shares(gap)));
+}
+
+function isProof(run: Outcome, sides: Sides): boolean {
+  return run.hasVerdict && ownGaps(run, sides).length === 0;
+}
+
+function nextRuns(suspects: readonly SeenFailure[], sides: Sides): readonly Side[] {
+  const { change, base, hasControl } = sides;
+  const [nearest] = suspects
+    .map((one) => ({ one, missing: missingFor(one, sides) }))
+    .toSorted((a, b) => a.missing.length - b.missing.length);
+  if (nearest) {
+    const isSpent =
+      nearest.missing[0] === 'base'
+        ? isOutOfRepeats(base, countsFor(nearest.one))
+        : isOutOfRepeats(change, (run) => suspects.every((one) => judging(one, [run]).length > 0));
+    return isSpent ? [] : nearest.missing;
+  }
+  // An undecided check gets its control, as a failed one does.
+  const last = change.at(-1) as Outcome;
+  const mayBeOld = last.hasVerdict && !ownGaps(last, sides).some(isByStall);
+  if (hasControl && base.length === 0 && mayBeOld) return ['base'];
+  return isOutOfRepeats(change, () => false) ? [] : ['change'];
 }
 
 /** An undecided run is repeated once. */
@@ -163,12 +157,39 @@ function isOutOfRepeats(runs: readonly Outcome[], counts: (run: Outcome) => bool
   return !!last && !counts(last) && (last.isRepeat === true || (!!before && !counts(before)));
 }
 
-/** Each failure once. A loss stands for the open race that another run has in its place. */
-function distinct(runs: readonly Outcome[]): readonly SeenFailure[] {
-  return runs
-    .flatMap(({ failures }) => failures)
-    .toSorted((a, b) => Number(a.finding.isRace ?? false) - Number(b.finding.isRace ?? false))
-    .filter((one, at, all) => all.findIndex((other) => isSameFailure(one, other)) === at);
+/** The failures of both sides, each with its label and its counts. */
+function comparedFailures(
+  ofChange: readonly SeenFailure[],
+  sides: Sides,
+): readonly ComparedFailure[] {
+  const { change, base, hasControl } = sides;
+  // A rollout stops the base's pods on both sides, so it cannot show a cure.
+  const isCured = (one: SeenFailure) =>
+    one.step !== rolloutStep &&
+    base.filter(countsFor(one)).every(has(one)) &&
+    judging(one, change).length > 0 &&
+    !change.some(hides(one));
+  const stateOf = (one: SeenFailure): ComparedFailure['state'] => {
+    if (!ofChange.includes(one)) return isCured(one) ? 'cured' : 'old';
+    const standing = standingOf(one, sides);
+    if (standing !== 'suspect') return standing;
+    return hasControl && missingFor(one, sides).length === 0 ? 'new' : 'unproven';
+  };
+  const tally = (runs: readonly Outcome[], one: SeenFailure) => ({
+    failed: runs.filter(has(one)).length,
+    runs: runs.filter(countsFor(one)).length,
+  });
+  const onlyInBase = distinct(base).filter((one) => !change.some(has(one)));
+  return [...ofChange, ...onlyInBase].map((one) => ({
+    check: one.check,
+    step: one.step,
+    subject: one.subject,
+    message: one.finding.headline ?? one.finding.observed,
+    cause: one.finding.cause?.id ?? null,
+    state: stateOf(one),
+    change: tally(change, one),
+    base: tally(base, one),
+  }));
 }
 
 function times(side: Side, count: number): readonly Side[] {

@@ -15,7 +15,13 @@ import { withStalledHost } from '../../report/text/host-text.ts';
 import { isInterrupted } from '../../run/run.ts';
 import { baseRun } from '../../stored/failed-run.ts';
 import { topologyOf } from '../../topology/catalogue.ts';
-import { openRuns, type RunsOptions, takenOverText, takeOver } from '../../trials/runs.ts';
+import {
+  openRuns,
+  type Runs,
+  type RunsOptions,
+  takenOverText,
+  takeOver,
+} from '../../trials/runs.ts';
 import { withSameFaults } from '../../trials/same-faults.ts';
 import { failuresOf, idsOf, type RunPlan, type Trial, worstOf } from '../../trials/trial.ts';
 import { withBasePlan } from '../base/base-run.ts';
@@ -69,8 +75,10 @@ export async function runEdits(
   return against({ verdict: 'error', reason: runs.leftovers.join('; ') });
 }
 
+type CureContext = RunningContext & { readonly runs: Runs };
+
 async function judgeByRuns(
-  given: RunningContext,
+  given: CureContext,
   linted: LintedChange,
   found: Findings,
 ): Promise<Outcome> {
@@ -141,7 +149,7 @@ async function judgeByRuns(
 }
 
 async function rollOut(
-  context: RunningContext,
+  context: CureContext,
   linted: LintedChange,
   { before, fresh }: { readonly before: Trial; readonly fresh: Trial },
   found: Findings,
@@ -164,13 +172,18 @@ async function rollOut(
   const { foundLogin } = fresh.report.plan.setup;
   const setup = { ...context.plan.setup, ...(foundLogin && { foundLogin }) };
   const upgrading = { ...context, plan: { ...context.plan, setup } };
-  const block = await upgradeStep({ ...upgrading, linted }, from, fresh, (ran, upgrade, options) =>
-    avoidingOldPods(ran, upgrade, { ...options, controlName: baseRestart }),
+  const upgrade = await planUpgrade(upgrading, from);
+  const rollout = { from, upgrade, whyNoControl: 'a cure must pass its rollout' };
+  const block = await upgradeStep(
+    { ...upgrading, linted },
+    rollout,
+    fresh,
+    (ran, planned, options) =>
+      avoidingOldPods(ran, planned, { ...options, controlName: baseRestart }),
   );
   const [run] = state.runs;
   if (run) found.runs.push({ name: 'upgrade', reportDir: run.reportDir, verdict: state.verdict });
   if (block && run && state.verdict === 'fail') {
-    const upgrade = await planUpgrade(upgrading, from);
     const failed = { ...run, name: 'upgrade', failure: null, reported: [], servers: [] };
     if (typeof upgrade === 'string') return afterFailedRollout(failed, {});
     const control = context.runs.trials.find((one) => one.name === baseRestart && !one.failure);

@@ -1,31 +1,53 @@
-/** Makes the runs that the rule asks for, and gates the change by its decision. */
+/** Asks for the runs that the rule needs, and gates the change by its decision. */
 
 import { reasonsOf } from '../../checker/compose.ts';
 import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
+import { firstAttemptOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
-import { type Finding, isStalled } from '../../model/verdict/finding.ts';
-import { failuresIn, isSameFailure, type StepOf, withOpenRaces } from '../../trials/failures.ts';
-import type { RunHead, Trial } from '../../trials/trial.ts';
+import type { Finding } from '../../model/verdict/finding.ts';
+import {
+  failuresIn,
+  gapsIn,
+  isSameFailure,
+  passesIn,
+  type StepOf,
+  withOpenRaces,
+} from '../../trials/failures.ts';
+import type { Deployment, Need, Planning } from '../../trials/planner.ts';
+import type { Trial } from '../../trials/trial.ts';
 import type { Change } from '../change.ts';
-import { blame, type Decision, endedAt, type Outcome, type Side } from '../compare/blame.ts';
+import { blame, type Decision, type Side } from '../compare/blame.ts';
+import { endedAt, type Outcome } from '../compare/outcome.ts';
 import type { Block, RunningContext } from '../context.ts';
-import type { ChangeRun } from '../result.ts';
+import type { ChangeRun, UnblockingAdvice } from '../result.ts';
+import { gapTexts } from '../standing.ts';
 import { blockAfter, gateRun, isBlocking } from './gate.ts';
 import type { LintedChange } from './lint-change.ts';
 import { reviewed } from './reviewed-report.ts';
-import { waysAfter } from './waiver-line.ts';
-import type { Ruling } from './waivers.ts';
+import { waiverLines, waysAfter } from './waiver-line.ts';
+import { entriesFor, mayWaiveOpen, type Ruling } from './waivers.ts';
 
-type Run = (head: Pick<RunHead, 'name' | 'isBeside'>) => Promise<Trial>;
+/**
+ * The deployment of a side's run with this number, from 1.
+ * @throws UsageError for a base that cannot be deployed
+ */
+export type Attempts = (number: number) => Deployment;
+
+export const numbered = (name: string, number: number): string =>
+  number === 1 ? name : `${name}-${number}`;
 
 /** One deployment of the change, with the means to repeat it and to make its control. */
 export interface Experiment {
   readonly stage: ChangeRun['stage'];
   readonly first: Trial;
-  readonly again: Run;
-  /** A run of the base; or why it would show nothing. */
-  readonly control: Run | string;
-  readonly controlName: string;
+  readonly again: Attempts;
+  /** The runs of the base; or why they would show nothing. */
+  readonly control: Attempts | string;
+  /**
+   * A further run as it counts.
+   * @throws UsageError for a run of the base that is no control
+   */
+  read(trial: Trial, side: Side): Trial;
   stepsOf(trial: Trial): StepOf;
   rulingOn(trial: Trial): Ruling;
   /** The warnings of a run that are news. */
@@ -34,10 +56,22 @@ export interface Experiment {
 
 export interface ExperimentContext extends RunningContext<Change> {
   readonly linted: LintedChange | null;
-  /** Whether two runs may go side by side. */
-  readonly hasRoom?: boolean;
   /** Asked before each repeat, because a steady fact needs none. */
-  readonly steadyBlock?: () => Promise<Block | null>;
+  readonly steadyBlock?: (() => Promise<Block | null>) | undefined;
+}
+
+/** The context of the steps behind one that waits for a run. Nothing that they find is kept. */
+export function tentative<Context extends ExperimentContext>(context: Context): Context {
+  return { ...context, state: context.state.copy(), steadyBlock: undefined };
+}
+
+/** A base that cannot be deployed says so when its run is asked for. */
+export function expectRun(runs: Planning, need: Need, deployment: () => Deployment): void {
+  try {
+    runs.expect(deployment(), need);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+  }
 }
 
 interface Sample extends Outcome {
@@ -68,72 +102,95 @@ export async function judgeExperiment(
   return gateExperiment(experiment, await runExperiment(experiment, context), context);
 }
 
-/** @returns the run of the change that ends the check, if there is one */
+function sampleOf(experiment: Experiment, side: Side, given: Trial, hasControl: boolean): Sample {
+  const stepOf = experiment.stepsOf(given);
+  const isJudged = given.failure === null && given.report.verdict !== 'error';
+  const report = isJudged && hasControl ? withOpenRaces(given.report, stepOf) : given.report;
+  const trial = { ...given, report };
+  const ruling = experiment.rulingOn(trial);
+  const { violations, unwaived, undecided } = ruling;
+  // The change's waivers say nothing of the base.
+  const { verdict, checks } =
+    side === 'base' ? report : { ...ruling, checks: [...violations, ...unwaived, ...undecided] };
+  const failures = isJudged ? failuresIn({ ...report, checks }, stepOf) : [];
+  const gaps = gapsIn({ ...report, checks }, stepOf);
+  const { faults, faultList } = report;
+  const met = new Set(faults.map(({ id }) => firstAttemptOf(id)));
+  return {
+    trial,
+    ruling,
+    failures,
+    gaps,
+    passes: passesIn(report, stepOf),
+    hasVerdict:
+      isJudged &&
+      (verdict === 'pass' ||
+        failures.length > 0 ||
+        (verdict === 'inconclusive' && gaps.length > 0)),
+    reached: Math.max(0, ...faults.map(({ id }) => stepOf(id)?.rank ?? 0)),
+    isCut: met.size < faultList.steps.length * faultList.repetitions,
+    isRepeat: report.environment.secondRun !== undefined,
+  };
+}
+
+/** What a block needs after the first run of the base, if that does not clear the failure. */
+const afterControl: readonly Side[] = ['base', 'change', 'base', 'base'];
+
+/**
+ * The runs count in the order in which the rule asks for them, and only as many as it asks for.
+ * @returns the run of the change that ends the check, if there is one
+ */
 export async function runExperiment(
   experiment: Experiment,
   context: ExperimentContext,
 ): Promise<Sampled | Trial> {
-  const { first } = experiment;
+  const { runs } = context;
   const samples: Record<Side, Sample[]> = { change: [], base: [] };
   let { control } = experiment;
 
-  function add(side: Side, given: Trial): void {
-    const stepOf = experiment.stepsOf(given);
-    const hasVerdict = given.failure === null && given.report.verdict !== 'error';
-    const seesRaces = hasVerdict && typeof control !== 'string';
-    const trial = seesRaces ? { ...given, report: withOpenRaces(given.report, stepOf) } : given;
-    const ruling = experiment.rulingOn(trial);
-    // The change's waivers say nothing of the base.
-    const { verdict } = side === 'base' ? trial.report : ruling;
-    const { violations, unwaived, undecided } = ruling;
-    const checks =
-      side === 'base' ? trial.report.checks : [...violations, ...unwaived, ...undecided];
-    const open = checks.filter((one) => one.verdict === 'inconclusive' && !one.expectedRed);
-    const failures = hasVerdict ? failuresIn({ ...trial.report, checks }, stepOf) : [];
-    samples[side].push({
-      trial,
-      ruling,
-      failures,
-      open: open.map(({ id }) => id),
-      isDecided: hasVerdict && (verdict === 'pass' || failures.length > 0) && !open.some(isStalled),
-      reached: Math.max(0, ...trial.report.faults.map(({ id }) => stepOf(id)?.rank ?? 0)),
-      isRepeat: trial.report.environment.secondRun !== undefined,
-    });
+  function expect(sides: readonly Side[], need: Need): void {
+    const made = { change: samples.change.length, base: samples.base.length };
+    for (const side of sides) {
+      const attempts = side === 'change' ? experiment.again : control;
+      if (typeof attempts !== 'string') expectRun(runs, need, () => attempts(++made[side]));
+    }
   }
 
-  async function runOnce(side: Side, number: number, isBeside: boolean): Promise<Trial | null> {
-    const own = side === 'base' ? experiment.controlName : first.name;
-    const head = { name: number === 1 ? own : `${own}-${number}`, isBeside };
-    if (side === 'change') return experiment.again(head);
+  async function runOnce(side: Side): Promise<Trial | null> {
+    const run = async (attempts: Attempts): Promise<Trial> => {
+      const { head, plan } = attempts(samples[side].length + 1);
+      return experiment.read(await runs.run(head, plan), side);
+    };
+    if (side === 'change') return run(experiment.again);
     if (typeof control === 'string') return null;
-    const trial = await control(head).catch((failure: unknown) => ({ failure, report: null }));
+    const trial = await run(control).catch((failure: unknown) => ({ failure, report: null }));
     const why = whyNoControl(trial.failure, trial.report);
     if (why !== null) control = why;
     else if (trial.report === null) throw trial.failure;
     return trial.report && why === null ? trial : null;
   }
 
-  let ran: readonly (readonly [Side, Trial | null])[] = [['change', first]];
-  for (;;) {
-    for (const [side, trial] of ran) {
-      if (trial === null) continue;
-      if (side === 'change' && endsCheck(trial)) return trial;
-      add(side, trial);
-    }
+  let side: Side = 'change';
+  for (let trial: Trial | null = experiment.first; ; trial = await runOnce(side)) {
     const why = typeof control === 'string' ? control : null;
+    if (trial && side === 'change' && endsCheck(trial)) return trial;
+    if (trial) samples[side].push(sampleOf(experiment, side, trial, why === null));
     const decision = blame(samples.change, why === null ? samples.base : null);
-    const steady = (decision.next.length > 0 && (await context.steadyBlock?.())) || null;
-    if (steady || decision.next.length === 0)
-      return { samples, decision, whyNoControl: why, steady };
-    const sides = decision.next.slice(0, context.hasRoom ? 2 : 1);
-    const made = { change: samples.change.length, base: samples.base.length };
-    const started = sides.map(
-      async (side) => [side, await runOnce(side, ++made[side], sides.length > 1)] as const,
-    );
-    // An error in one run must not leave the other behind.
-    await Promise.allSettled(started);
-    ran = await Promise.all(started);
+    const [next] = decision.next;
+    const steady = (next && (await context.steadyBlock?.())) || null;
+    if (steady || !next) return { samples, decision, whyNoControl: why, steady };
+    expect(decision.next, 'needed');
+    if (samples.base.length === 0 && next === 'base')
+      expect(afterControl.slice(0, decision.suspects.length > 0 ? Infinity : 2), 'repeat');
+    side = next;
   }
+}
+
+/** Names the checks that neither side decides. An old failure has a note of its own. */
+export function noteUntested({ decision, samples }: Sampled, { state }: ExperimentContext): void {
+  const { verdict, untested, shownBy } = decision;
+  if (verdict === 'pass' && untested.length > 0 && !samples.change[shownBy]?.failures.length)
+    state.notTested(`${gapTexts(untested)}, which the base does not pass either`);
 }
 
 export async function gateExperiment(
@@ -152,6 +209,7 @@ export async function gateExperiment(
   const verdict = steady && suspects.length > 0 ? 'fail' : decision.verdict;
   const { trial, ruling, failures } = samples.change[shownBy] as Sample;
   state.failures.push(...compared);
+  noteUntested(sampled, context);
   for (const { id } of samples.base.flatMap((one) => one.trial.report.warnings ?? []))
     state.warningsOfBase.add(id);
   const isShown = (one: Finding): boolean =>
@@ -159,7 +217,9 @@ export async function gateExperiment(
       ? failures.some(
           (own) => own.finding === one && suspects.some((other) => isSameFailure(own, other)),
         )
-      : verdict === 'inconclusive' && one.verdict === verdict;
+      : verdict === 'inconclusive' &&
+        one.verdict === verdict &&
+        !decision.untested.some(({ finding }) => finding === one);
   const all = reviewed(trial.report, ruling, state, stage);
   const checks = all.checks.filter(
     (one) => one.verdict === 'pass' || one.expectedRed || isShown(one),
@@ -170,7 +230,7 @@ export async function gateExperiment(
     ...(isAsRun ? all : { ...all, verdict, checks, reasons: reasonsOf(checks) }),
     ...(warnings && { warnings }),
   };
-  const controls = samples.base.filter(({ isDecided }) => isDecided);
+  const controls = samples.base.filter(({ hasVerdict }) => hasVerdict);
   const baseFailsAt = controls.length > 0 ? Math.max(...controls.map(endedAt)) : Infinity;
   let block = gate(trial, report);
   if (steady) {
@@ -195,7 +255,20 @@ export async function gateExperiment(
     block = { ...block, isBlamed, waysThrough: [...ways, ...block.waysThrough] };
   } else if (verdict === 'inconclusive' && suspects.length > 0 && isBlocking(verdict, context))
     block = blockAfter(verdict, 'the runs that should tell whose failure this is are inconclusive');
+  else if (block && verdict === 'inconclusive')
+    block = { ...block, waysThrough: (await waiverOfGaps(decision, context)) ?? block.waysThrough };
   return { block, trial, baseFailsAt };
+}
+
+/** Null where no waiver would let the change pass, or another check may decide. */
+async function waiverOfGaps(
+  { undecided, isStalled }: Decision,
+  { change: { head, base }, linted }: ExperimentContext,
+): Promise<readonly UnblockingAdvice[] | null> {
+  const findings = undecided.map(({ finding }) => finding);
+  if (isStalled || findings.length === 0 || !findings.every(mayWaiveOpen)) return null;
+  if (!linted || 'error' in head) return null;
+  return waiverLines(entriesFor(findings, [], base), head, linted.result, false);
 }
 
 /** No run may follow an error, nor a connection to a master outside the test. */

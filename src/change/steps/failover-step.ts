@@ -4,7 +4,7 @@ import { type FailoverFacts, failoverFacts } from '../../checker/failover-facts.
 import { indexEvidence } from '../../checker/index-evidence.ts';
 import { regressionRule } from '../../lint/rules/upgrade.ts';
 import { readEvidence } from '../../stored/stored-evidence.ts';
-import type { Trial } from '../../trials/trial.ts';
+import { oncePerRun } from '../../trials/trial.ts';
 import type { ComparedChange } from '../change.ts';
 import { regressionsOf } from '../compare/regressions.ts';
 import type { Block, RunningContext } from '../context.ts';
@@ -13,11 +13,11 @@ import type { LintedChange } from './lint-change.ts';
 import { waiverLines } from './waiver-line.ts';
 import { entriesOf, entryOfRule, newWaivers } from './waivers.ts';
 
-/** To be read when the run has ended, because a later run may take its folder. Null after an error. */
-export function factsOf({ report, reportDir, failure }: Trial): FailoverFacts | null {
+/** Null after an error. */
+export const factsOf = oncePerRun(({ report, reportDir, failure }): FailoverFacts | null => {
   if (failure !== null || report.verdict === 'error' || report.faults.length === 0) return null;
   return failoverFacts(indexEvidence(readEvidence(reportDir, report)), report);
-}
+});
 
 export function regressionsBetween(
   { base, head }: Pick<ComparedChange, 'base' | 'head'>,

@@ -4,25 +4,29 @@
  */
 import { UsageError } from '../../model/errors.ts';
 import { faultId, firstAttemptOf } from '../../model/fault-step.ts';
+import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import { battery } from '../../model/suite.ts';
-import { checkPlan } from '../../run/check-plan.ts';
 import { chooseRows, type PlannedRow, withEveryClaim } from '../../run/suite/choice.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
 import { wouldElect } from '../../trials/failover-first.ts';
 import { type StepOf, stepsOfList } from '../../trials/failures.ts';
-import type { RunHead, Trial } from '../../trials/trial.ts';
-import { basePlan, runInBase } from '../base/base-run.ts';
-import { whyShared } from '../compare/doubts.ts';
-import { changedStartInputs } from '../compare/start-inputs.ts';
+import { firstAnswer } from '../../trials/planner.ts';
+import type { Trial } from '../../trials/trial.ts';
+import { basePlan, ofBase } from '../base/base-run.ts';
 import type { Block, RunningContext } from '../context.ts';
 import type { ComparedFailure } from '../result.ts';
 import { countedTexts } from '../standing.ts';
 import {
+  type Attempts,
   type Experiment,
   type ExperimentContext,
+  expectRun,
   gateExperiment,
+  noteUntested,
+  numbered,
   runExperiment,
+  tentative,
 } from './experiment.ts';
 import { rulingOnInstall } from './install-step.ts';
 
@@ -31,46 +35,44 @@ type Context = ExperimentContext & RunningContext;
 /** Each gets a deployment of its own, because one that both sides fail would hide the next. */
 const hardStarts = battery.flatMap(({ id, isHardStart }) => (isHardStart ? id : []));
 
-export async function hardStartsStep(context: Context, fresh: Trial): Promise<Block | null> {
-  const { change, plan, state, runs, hasRoom } = context;
-  const { base, head, renderings } = change;
-  const [why, ...more] = changedStartInputs(base.source.objects, head.source.objects, renderings);
-  if (why === undefined || plan.faults.assertOnly) return null;
-  const rows = await rowsFor(context, fresh);
+/** What the hard starts need beside the runs. */
+export interface HardStarts {
+  /** What changes in how the pods start. */
+  readonly changes: readonly string[];
+  /** The objects that a run deploys. */
+  objects(): Promise<readonly KubeObject[]>;
+  /** Why the change may reach a run of the base too; null if the base is a control. */
+  readonly whyNoControl: string | null;
+}
+
+type Fresh = Parameters<typeof wouldElect>[0];
+
+export async function hardStartsStep(
+  context: Context,
+  { changes: [why, ...more], objects, whyNoControl }: HardStarts,
+  fresh: Fresh,
+): Promise<Block | null> {
+  const { state, runs } = context;
+  const rows = rowsFor(context, await objects(), fresh);
   if (rows.length === 0) return null;
   const names = rows.map(({ id }) => id).join(', ');
-  const shared = await whyShared(context);
-  if (shared !== null) {
-    state.skipped('hard starts', `${names} need a base to compare with: ${shared}`, 'notice');
+  if (whyNoControl !== null) {
+    state.skipped('hard starts', `${names} need a base to compare with: ${whyNoControl}`, 'notice');
     return null;
   }
   const text = `${names}, because this changes ${why}${more.length > 0 ? ` and ${more.length} more` : ''}`;
   state.notes.push({ level: 'notice', title: 'hard starts added', text });
   runs.say(`adding ${text}`);
-
-  const width = hasRoom ? 2 : 1;
-  for (let at = 0; at < rows.length; at += width) {
-    const some = rows.slice(at, at + width);
-    const started = some.map(async (row) => {
-      const first = await runChange(context, row, { name: row.id, isBeside: some.length > 1 });
-      return [row, first] as const;
-    });
-    // An error in one run must not leave the other behind.
-    await Promise.allSettled(started);
-    for (const [row, first] of await Promise.all(started)) {
-      const block = await judgeHardStart(context, row, first);
-      if (block) return block;
-    }
-  }
-  return null;
+  const steps = rows.map((row) => (own: Context) => judgeHardStart(own, row));
+  return firstAnswer(steps, context, tentative);
 }
 
 /** The suite's rows that apply here. One that only the provider rules out is named. */
-async function rowsFor(
-  { plan, state, signal }: Context,
-  fresh: Trial,
-): Promise<readonly PlannedRow[]> {
-  const { objects } = (await checkPlan(plan, signal)).setup;
+function rowsFor(
+  { plan, state }: Context,
+  objects: readonly KubeObject[],
+  fresh: Fresh,
+): readonly PlannedRow[] {
   const facts = { objects, servers: serversIn(objects), failovers: 1 };
   const on = (provider: ProviderName, own: Plan) =>
     chooseRows(
@@ -96,14 +98,6 @@ function afterOldFailures(plan: Plan): Plan {
   return { ...plan, faults: { ...plan.faults, keepGoing: true } };
 }
 
-function runChange(
-  { runs, change: { newImages } }: Context,
-  { id, plan }: PlannedRow,
-  head: Pick<RunHead, 'name' | 'isBeside'>,
-): Promise<Trial> {
-  return runs.run({ ...head, purpose: `the changed files with ${id}`, newImages }, plan);
-}
-
 /** An old failure of the failover hides nothing, unless it kept the hard start from being injected. */
 function stepsOfHardStart({ report: { faultList, faults } }: Trial): StepOf {
   const lastId = faultId(faultList.steps.length);
@@ -114,26 +108,36 @@ function stepsOfHardStart({ report: { faultList, faults } }: Trial): StepOf {
   };
 }
 
-async function judgeHardStart(
-  context: Context,
-  row: PlannedRow,
-  first: Trial,
-): Promise<Block | null> {
-  const { state } = context;
+async function judgeHardStart(context: Context, row: PlannedRow): Promise<Block | null> {
+  const { state, runs, change } = context;
   const { id } = row;
   const note = (text: string): null => {
     state.notes.push({ level: 'notice', title: id, text });
     return null;
   };
+  const purpose = `the changed files with ${id}`;
+  const again: Attempts = (number) => ({
+    head: { name: numbered(id, number), purpose, newImages: change.newImages },
+    plan: row.plan,
+  });
+  const control = controlOf(context, row);
+  const first = await runs.run(again(1).head, row.plan).catch((error: unknown) => {
+    expectRun(runs, 'control', () => control(1));
+    throw error;
+  });
   // Only the running set-up shows that it has no target.
   if (first.failure instanceof UsageError) return note(`not run: ${first.failure.message}`);
-  const control = controlOf(context, row, first);
   const experiment: Experiment = {
     stage: 'hard-start',
     first,
-    again: (head) => runChange(context, row, head),
+    again,
     control,
-    controlName: `base-${id}`,
+    read(trial, side) {
+      // A base without Sentinels cannot fail their checks.
+      const isSame = trial.report.environment.topology === first.report.environment.topology;
+      if (isSame || side === 'change') return trial;
+      throw new UsageError('the base has another topology');
+    },
     stepsOf: stepsOfHardStart,
     rulingOn: (trial) => rulingOnInstall(trial, context),
     warningsOf: () => [],
@@ -144,8 +148,11 @@ async function judgeHardStart(
   const { verdict, compared, suspects, shownBy } = decision;
   if (whyNoControl !== null) return note(`it decides nothing, because ${whyNoControl}`);
   if (verdict === 'inconclusive' && suspects.length === 0) {
-    const ofBase = samples.base[0]?.trial ?? (await control({ name: `base-${id}` }).catch(unfit));
-    if (ofBase?.report.verdict !== 'pass') {
+    const runBase = async () => {
+      const { head, plan } = control(1);
+      return experiment.read(await runs.run(head, plan), 'base');
+    };
+    if ((await runBase().catch(unfit))?.report.verdict !== 'pass') {
       state.notTested(`${id}, which has no verdict, and which the base does not pass either`);
       return null;
     }
@@ -155,23 +162,26 @@ async function judgeHardStart(
   const own = compared.filter((one) => one.step === id || one.state === 'new');
   const [ofBoth] = countedTexts(own.filter(isOfBoth));
   const news = own.filter((one) => !isOfBoth(one));
-  if (verdict !== 'pass' || samples.change[shownBy]?.ruling.waived.length) {
+  const { waived = [], accepted = [] } = samples.change[shownBy]?.ruling ?? {};
+  if (verdict !== 'pass' || waived.length + accepted.length > 0) {
     const shown = { ...sampled, decision: { ...decision, compared: news } };
     return (await gateExperiment(experiment, shown, context)).block;
   }
   state.failures.push(...news);
+  noteUntested(sampled, context);
   if (ofBoth) return note(`both sides fail ${ofBoth}`);
-  return note(compared.length > 0 ? 'nothing fails that the base does not' : 'passed');
+  return note(
+    compared.length + decision.untested.length > 0
+      ? 'nothing fails that the base does not'
+      : 'passed',
+  );
 }
 
-function controlOf(context: Context, { id, plan }: PlannedRow, first: Trial): Experiment['again'] {
-  return async (head) => {
+function controlOf(context: Context, { id, plan }: PlannedRow): Attempts {
+  return (number) => {
     const purpose = `the base with ${id}, to see whether it fails too`;
     const same = { ...basePlan(context), faults: plan.faults };
-    const trial = await runInBase(context, { ...head, purpose }, same);
-    // A base without Sentinels cannot fail their checks.
-    if (trial.report.environment.topology === first.report.environment.topology) return trial;
-    throw new UsageError('the base has another topology');
+    return ofBase(context, { name: numbered(`base-${id}`, number), purpose }, same);
   };
 }
 

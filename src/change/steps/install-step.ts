@@ -7,58 +7,52 @@ import { type Server, serversOf } from '../../source/server/server.ts';
 import type { Source } from '../../source/source.ts';
 import { stepNames, stepsOfList } from '../../trials/failures.ts';
 import type { Trial } from '../../trials/trial.ts';
-import { earlyUpgrade } from '../../trials/upgrade-runs.ts';
-import { basePlan, runInBase } from '../base/base-run.ts';
-import { whyShared } from '../compare/doubts.ts';
-import type { Block } from '../context.ts';
-import { type Experiment, type ExperimentContext, judgeExperiment } from './experiment.ts';
+import { basePlan, ofBase } from '../base/base-run.ts';
+import type { Block, RunningContext } from '../context.ts';
+import {
+  type Attempts,
+  type Experiment,
+  type ExperimentContext,
+  expectRun,
+  judgeExperiment,
+  numbered,
+} from './experiment.ts';
 import { factsOf } from './failover-step.ts';
 import { findingsWithLossAllowed } from './reviewed-report.ts';
-import { planUpgrade } from './upgrade-step.ts';
 import { applyWaivers, type Ruling } from './waivers.ts';
 
-export async function installStep(context: ExperimentContext): Promise<Block | null> {
+/** @param whyNoControl why the change may reach a run of the base too */
+export async function installStep(
+  context: ExperimentContext,
+  whyNoControl: string | null,
+): Promise<Block | null> {
   const { change, plan, runs, state } = context;
   const { newImages } = change;
-  const first = await install(context);
+  const controlWith = (list: FaultList): Experiment['control'] =>
+    change.base ? (whyNoControl ?? controlOf({ ...context, change }, list)) : change.from.why;
+  const head = { name: 'fresh-install', purpose: 'the changed files', isMain: true, newImages };
+  const first = await runs.run(head, plan).catch((error: unknown) => {
+    const early = runs.installed && controlWith(runs.installed.faultList);
+    if (typeof early === 'function') expectRun(runs, 'control', () => early(1));
+    throw error;
+  });
   state.fresh = first;
   const objection = first.failure === null && context.objectTo?.(first);
   const { faultList } = first.report;
   const stepOf = stepsOfList(faultList);
-  const faults = withList(plan.faults, faultList);
-
-  async function control(): Promise<Experiment['control']> {
-    if (!change.base) return change.from.why;
-    const compared = { ...context, change };
-    let keepGoing = plan.faults.keepGoing ?? false;
-    const ofBase: Experiment['again'] = async (head) => {
-      const own = basePlan(compared);
-      const purpose = 'the base, to see whether it fails too';
-      const list = listForBase(faultList, compared.change.base.source, compared.change.head.source);
-      const same = {
-        ...own,
-        faults: { ...withList(plan.faults, list), claims: own.faults.claims, keepGoing },
-      };
-      const trial = await runInBase(compared, { ...head, purpose }, same);
-      state.factsOfBase ??= factsOf(trial);
-      // A further run is for a failure that this one lacks, so no old failure may end it before that.
-      keepGoing = true;
-      return trial;
-    };
-    return (await whyShared(context)) ?? ofBase;
-  }
-
   const { block, trial, baseFailsAt } = await judgeExperiment(
     {
       stage: 'fresh-install',
       first,
-      again: (head) =>
-        runs.run(
-          { ...head, purpose: 'the changed files again', newImages },
-          { ...plan, faults, keep: 'never' },
-        ),
-      control: await control(),
-      controlName: 'base',
+      again: (number) => ({
+        head: { name: numbered(head.name, number), purpose: 'the changed files again', newImages },
+        plan: { ...plan, faults: withList(plan.faults, faultList), keep: 'never' },
+      }),
+      control: controlWith(faultList),
+      read(one, side) {
+        if (side === 'base') state.factsOfBase ??= factsOf(one);
+        return one;
+      },
       stepsOf: ({ report }) => stepsOfList(report.faultList, faultList),
       rulingOn: (one) => rulingOnInstall(one, context),
       warningsOf: ({ report }) => report.warnings,
@@ -68,23 +62,34 @@ export async function installStep(context: ExperimentContext): Promise<Block | n
   state.fresh = trial;
   state.baseFailsAt = baseFailsAt;
   const reached = trial.report.faults.map(({ id }) => stepOf(id)?.rank ?? 0);
-  const end = trial.report.verdict === 'fail' ? Math.max(0, ...reached) : Infinity;
+  const end = trial.report.verdict !== 'pass' ? Math.max(0, ...reached) : Infinity;
   const unreached = stepNames(faultList).slice(Math.min(baseFailsAt, end));
+  const ending = trial.report.verdict === 'inconclusive' ? 'an undecided check' : 'a failure';
   if (!block && unreached.length > 0)
-    state.notTested(`nothing can block in ${unreached.join('; ')}, because a failure comes first`);
+    state.notTested(`nothing can block in ${unreached.join('; ')}, because ${ending} comes first`);
   return block ?? (objection ? { reason: objection, waysThrough: [] } : null);
 }
 
-export function rulingOnInstall(
-  { report, reportDir }: Trial,
-  { linted }: ExperimentContext,
-): Ruling {
+function controlOf(context: RunningContext, faultList: FaultList): Attempts {
+  const { plan, change } = context;
+  return (number) => {
+    const own = basePlan(context);
+    const list = listForBase(faultList, change.base.source, change.head.source);
+    // A further run is for a failure that the first lacks, so no old failure may end it before that.
+    const keepGoing = number > 1 || (plan.faults.keepGoing ?? false);
+    const faults = { ...withList(plan.faults, list), claims: own.faults.claims, keepGoing };
+    const purpose = 'the base, to see whether it fails too';
+    return ofBase(context, { name: numbered('base', number), purpose }, { ...own, faults });
+  };
+}
+
+export function rulingOnInstall(trial: Trial, { linted }: ExperimentContext): Ruling {
   // A rule's waiver is for what that rule predicts, which only the rollout can show.
   const waivers = linted?.waivers.filter(({ id }) => checkIds.some((one) => one === id)) ?? [];
-  return applyWaivers(report, {
+  return applyWaivers(trial.report, {
     waivers,
     untestable: [],
-    withLossAllowed: () => findingsWithLossAllowed(reportDir, report),
+    withLossAllowed: () => findingsWithLossAllowed(trial),
   });
 }
 
@@ -109,14 +114,4 @@ function withoutLoneSentinel(list: FaultList, servers: readonly Server[]): Fault
   const isOfSentinel = ({ fault, byDefault }: FaultStep) =>
     byDefault && fault === sentinelStep.fault;
   return { ...list, steps: list.steps.filter((step) => !isOfSentinel(step)) };
-}
-
-async function install(context: ExperimentContext): Promise<Trial> {
-  const { plan, runs, change, hasRoom } = context;
-  const { from, newImages } = change;
-  const head = { name: 'fresh-install', purpose: 'the changed files', isMain: true, newImages };
-  if (!change.base || 'why' in from) return runs.run(head, plan);
-  // The upgrade is planned now, because rendering would stall the load of the fresh install.
-  const next = hasRoom ? earlyUpgrade(await planUpgrade({ ...context, change }, from)) : null;
-  return runs.runAhead(head, plan, next);
 }

@@ -6,25 +6,27 @@ import type { Report } from '../../model/report.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { readEvidence } from '../../stored/stored-evidence.ts';
-import { idsOf } from '../../trials/trial.ts';
+import { idsOf, oncePerRun } from '../../trials/trial.ts';
 import type { ChangeState } from '../context.ts';
 import type { ChangeRun } from '../result.ts';
 import type { Ruling } from './waivers.ts';
 
-export function findingsWithLossAllowed(reportDir: string, report: Report): readonly Finding[] {
+export const findingsWithLossAllowed = oncePerRun(({ reportDir, report }): readonly Finding[] => {
   const { plan, ...evidence } = readEvidence(reportDir, report);
   return evaluate({ ...evidence, plan: { ...plan, assert: { ...plan.assert, loss: 'any' } } })
     .findings;
-}
+});
 
 /** The report without what the change accepts. The notes name that. */
 export function reviewed(
   report: Report,
-  { verdict, waived, unwaived, violations, unreached, undecided }: Ruling,
+  { verdict, waived, unwaived, violations, unreached, accepted, undecided }: Ruling,
   state: ChangeState,
   stage: ChangeRun['stage'],
 ): Report {
-  if (verdict === report.verdict && waived.length === 0) return report;
+  if (verdict === report.verdict && waived.length + accepted.length === 0) return report;
+  if (accepted.length > 0)
+    state.notTested(`${idsOf(accepted)}, which stayed undecided and which this change waives`);
   for (const { id, headline } of waived)
     state.warn('waived', `${id}: ${headline ?? checkTraits[id].failure}`);
   if (waived.some(({ cause }) => cause?.id === 'change-refused')) {

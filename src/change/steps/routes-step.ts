@@ -12,27 +12,27 @@ import {
 import { ignoreLine, reasonPlaceholder } from '../../kube/ignore-annotation.ts';
 import { ImageGoneError, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { RunEvent } from '../../model/event.ts';
-import type { Plan } from '../../model/plan.ts';
 import { keepingConfinement } from '../../model/provider-traits.ts';
 import { shortened } from '../../model/verdict/evidence-lines.ts';
 import { yaml } from '../../model/verdict/fix.ts';
 import { routeTable } from '../../report/tables/route-table.ts';
 import { sectionLines } from '../../report/tables/section-lines.ts';
 import { installOnly } from '../../source/plan-from.ts';
-import { openReportFolder } from '../../stored/report-folder.ts';
 import { readEvents } from '../../stored/stored-evidence.ts';
-import type { Runs } from '../../trials/runs.ts';
-import type { RunHead } from '../../trials/trial.ts';
-import { withBasePlan } from '../base/base-run.ts';
+import type { Deployment, Planning } from '../../trials/planner.ts';
+import { oncePerRun } from '../../trials/trial.ts';
+import { basePlan, ofBase } from '../base/base-run.ts';
 import type { Block, RunningContext } from '../context.ts';
 import { blockAfter, isBlocking } from './gate.ts';
 
 const stage = 'comparison of routes';
 
+const eventsOf = oncePerRun(({ reportDir }) => readEvents(reportDir));
+
 export async function routesStep(context: RunningContext): Promise<Block | null> {
   const { state, failOn } = context;
   // When only clients change, the plan has no run of its own.
-  const ofRun = state.fresh && readEvents(state.fresh.reportDir);
+  const ofRun = state.fresh && eventsOf(state.fresh);
   const head = ofRun ?? (await installHead(context));
   const base = needsBaseRoutes(head) ? await installBase(context) : [];
   const { finding, warnings: falls } = compareRoutes(base, head, context.change.routes.pairing);
@@ -56,23 +56,21 @@ export async function routesStep(context: RunningContext): Promise<Block | null>
 }
 
 /** Installs the plan's set-up and tries its clients' routes, with no load and no fault. */
-async function install(head: RunHead, plan: Plan, runs: Runs): Promise<readonly RunEvent[]> {
+async function install({ head, plan }: Deployment, runs: Planning): Promise<readonly RunEvent[]> {
   const ran = await runs.run(
     { ...head, triesRoutes: true },
     await installOnly(keepingConfinement(plan)),
   );
   if (ran.failure !== null) throw ran.failure;
   if (ran.report.outsideMasters) throw new InfrastructureError(ran.report.reasons.join('. '));
-  return readEvents(ran.reportDir);
+  return eventsOf(ran);
 }
 
 async function installHead(context: RunningContext): Promise<readonly RunEvent[]> {
   const { plan, runs, state, change } = context;
   const purpose = "the clients' routes without a fault, because only their settings change";
-  // An earlier run's report would pass for this check's.
-  openReportFolder(plan.reportDir).useReserve();
   const reportDir = join(plan.reportDir, 'routes');
-  const events = await install({ name: 'routes', purpose }, plan, runs);
+  const events = await install({ head: { name: 'routes', purpose }, plan }, runs);
   const clients = triedClients(events);
   if (!clients) state.skipped(stage, `the set-up did not become healthy; see ${reportDir}`);
   const results = routeResults(events);
@@ -89,7 +87,7 @@ async function installBase(context: RunningContext): Promise<readonly RunEvent[]
   const head = { name: 'routes-of-base', purpose: "the base, as a client's route does not write" };
   const reportDir = resolve(plan.reportDir, head.name);
   try {
-    const events = await withBasePlan(context, (own) => install(head, own, runs));
+    const events = await install(ofBase(context, head, basePlan(context)), runs);
     if (events.some(({ kind }) => kind === 'broken') && !triedClients(events))
       state.skipped(stage, `the base did not become healthy; see ${reportDir}`);
     return events;

@@ -1,52 +1,103 @@
-/** The steps of the check that make runs. */
+/** The judgement of a change by its finished runs. It makes no run, and writes nothing. */
 
 import { ofKind } from '../../checker/run-index.ts';
 import { upgradeFault } from '../../model/fault.ts';
+import { checkPlan } from '../../run/check-plan.ts';
 import { readEvents } from '../../stored/stored-evidence.ts';
-import { hasRoomForTwo } from '../../trials/runs.ts';
-import { hasStarted, type Trial } from '../../trials/trial.ts';
+import { firstAnswer } from '../../trials/planner.ts';
+import { hasStarted, oncePerRun, type Trial } from '../../trials/trial.ts';
 import type { Change } from '../change.ts';
+import { whyShared } from '../compare/doubts.ts';
+import { changedStartInputs } from '../compare/start-inputs.ts';
 import type { Block, RunningContext } from '../context.ts';
 import type { Difference } from '../result.ts';
-import type { ExperimentContext } from './experiment.ts';
+import { type ExperimentContext, tentative } from './experiment.ts';
 import { failoverStep } from './failover-step.ts';
-import { hardStartsStep } from './hard-starts-step.ts';
+import { type HardStarts, hardStartsStep } from './hard-starts-step.ts';
 import { installStep } from './install-step.ts';
 import { gateUnrefutedErrors, type LintedChange } from './lint-change.ts';
 import { routesStep } from './routes-step.ts';
-import { upgradeStep } from './upgrade-step.ts';
+import { expectUpgrade, planUpgrade, type Rollout, upgradeStep } from './upgrade-step.ts';
 
-export interface StepContext extends RunningContext<Change> {
+export interface ChangeToTest extends Omit<RunningContext<Change>, 'runs'> {
   readonly linted: LintedChange | null;
   readonly hasNewRoutes: boolean;
   readonly differences: readonly Difference[];
 }
 
+/** What the stages read from the files, each thing once. */
+export interface Stages {
+  /** In the order in which they are judged. */
+  readonly names: readonly string[];
+  readonly whyNoControl: string | null;
+  /** The upgrade as it is planned before the fresh install, if it may begin beside that. */
+  readonly earlyRollout: Rollout | null;
+  /** To be asked after the fresh install, whose report has the login that it found. */
+  readonly rollout: (() => Promise<Rollout>) | null;
+  readonly hardStarts: HardStarts | null;
+}
+
+type StepContext = ChangeToTest & ExperimentContext & { readonly stages: Stages };
+
+function once<T>(make: () => Promise<T>): () => Promise<T> {
+  let made: Promise<T> | undefined;
+  return () => {
+    made ??= make();
+    return made;
+  };
+}
+
+/** With several jobs, all that may begin early is rendered now, because that would stall a load. */
+export async function stagesOf(context: ChangeToTest, jobs: number): Promise<Stages> {
+  const { change, plan, linted, signal } = context;
+  const { whyRun, from } = change;
+  const isCompared = change.base !== null && whyRun !== null;
+  const whyNoControl = isCompared ? await whyShared(context) : null;
+  const rolloutOf =
+    isCompared && change.base && linted && !('why' in from)
+      ? async () => {
+          const upgrade = await planUpgrade({ ...context, change }, from);
+          return { from, upgrade, whyNoControl };
+        }
+      : null;
+  const changes =
+    isCompared && change.base && !plan.faults.assertOnly
+      ? changedStartInputs(
+          change.base.source.objects,
+          change.head.source.objects,
+          change.renderings,
+        )
+      : [];
+  const objects = once(async () => (await checkPlan(plan, signal)).setup.objects);
+  const hardStarts = changes.length > 0 ? { changes, objects, whyNoControl } : null;
+  if (jobs > 1) await hardStarts?.objects();
+  return {
+    names: [
+      whyRun === null ? "the clients' routes" : 'a fresh install',
+      ...(rolloutOf ? ['the upgrade from the base'] : []),
+      ...(hardStarts && whyNoControl === null ? ['the hard starts that apply'] : []),
+    ],
+    whyNoControl,
+    earlyRollout: jobs > 1 && rolloutOf ? await rolloutOf() : null,
+    rollout: rolloutOf && once(rolloutOf),
+    hardStarts,
+  };
+}
+
 /** Each step skips itself where the change gives it nothing to test. The first block ends the check. */
 export async function runSteps(given: StepContext): Promise<Block | null> {
-  const { plan, jobs, signal, state, change } = given;
-  const mayShare = plan.keep === 'never' && change.base !== null && change.whyRun !== null;
-  const hasRoom = mayShare && (jobs ? jobs > 1 : await hasRoomForTwo(plan, signal));
-  const context = { ...given, hasRoom, steadyBlock: () => steadyBlock(given) };
+  const { state, change } = given;
+  const context: StepContext = { ...given, steadyBlock: () => steadyBlock(given) };
+  const steady = async (own: StepContext) => (await own.steadyBlock?.()) ?? null;
   // Unless a failure has had the base run, only the upgrade shows the base's failover.
-  const steps = [
-    testFreshInstall,
-    steadyBlock,
-    testRoutes,
-    testUpgrade,
-    steadyBlock,
-    testHardStarts,
-  ];
-  for (const step of steps) {
-    const block = await step(context);
-    if (block) return block;
-  }
-  if (change.base && state.fresh && !state.failover && !isSameRedis(context)) {
+  const steps = [testFreshInstall, steady, testRoutes, testUpgrade, steady, testHardStarts];
+  const block = await firstAnswer(steps, context, tentative);
+  if (!block && change.base && state.fresh && !state.failover && !isSameRedis(context)) {
     const text =
       "the handover, the grace period, the predicted outage and the servers' settings, because no fault was injected into the base";
     state.notes.push({ level: 'notice', title: 'not compared with the base', text });
   }
-  return null;
+  return block;
 }
 
 async function steadyBlock(context: StepContext): Promise<Block | null> {
@@ -58,10 +109,10 @@ async function steadyBlock(context: StepContext): Promise<Block | null> {
   return ofLint || failoverStep(compared, linted, differences);
 }
 
-async function testFreshInstall(context: StepContext & ExperimentContext): Promise<Block | null> {
+async function testFreshInstall(context: StepContext): Promise<Block | null> {
   const { change, state, hasNewRoutes } = context;
   if (change.whyRun === null) return null;
-  const block = await installStep(context);
+  const block = await installStep(context, context.stages.whyNoControl);
   if (state.fresh && hasUntriedProbe(state.fresh, context.differences))
     state.notTested('the changed liveness probe, because its delay outlasts the run');
   // A warning about certain clients may come from their new routes.
@@ -70,39 +121,46 @@ async function testFreshInstall(context: StepContext & ExperimentContext): Promi
   return block;
 }
 
-function hasUntriedProbe({ reportDir }: Trial, differences: readonly Difference[]): boolean {
-  return (
-    differences.some(({ field }) => field.includes('livenessProbe')) &&
-    ofKind(readEvents(reportDir), 'unprobed').some(({ probes }) =>
-      probes.some(({ state }) => state === 'delayed'),
-    )
-  );
+const hasDelayedProbe = oncePerRun(({ reportDir }) =>
+  ofKind(readEvents(reportDir), 'unprobed').some(({ probes }) =>
+    probes.some(({ state }) => state === 'delayed'),
+  ),
+);
+
+function hasUntriedProbe(fresh: Trial, differences: readonly Difference[]): boolean {
+  return differences.some(({ field }) => field.includes('livenessProbe')) && hasDelayedProbe(fresh);
 }
 
 async function testRoutes(context: StepContext): Promise<Block | null> {
   const { change, linted, hasNewRoutes, state } = context;
-  if (!change.base || (change.whyRun !== null && !linted)) return null;
+  if (!change.base || (change.whyRun !== null && !(linted && state.fresh))) return null;
   if (state.fresh && !hasStarted(state.fresh)) return null;
   return hasNewRoutes || !isSameRedis(context) ? routesStep({ ...context, change }) : null;
 }
 
-async function testUpgrade(context: StepContext & ExperimentContext): Promise<Block | null> {
-  const { change, linted, state } = context;
+async function testUpgrade(context: StepContext): Promise<Block | null> {
+  const { change, linted, state, runs, stages } = context;
   const { from } = change;
   const { fresh } = state;
-  if (!fresh) return null;
-  if ('why' in from) state.skipped(upgradeFault, from.why, from.level);
+  if (!fresh) {
+    if (runs.installed && stages.earlyRollout)
+      expectUpgrade(runs, runs.installed, stages.earlyRollout);
+  } else if ('why' in from) state.skipped(upgradeFault, from.why, from.level);
   else if (state.baseFailsAt === 0 || !hasStarted(fresh))
     state.skipped(upgradeFault, 'it needs two sides that become healthy');
-  else if (change.base && linted) return upgradeStep({ ...context, change, linted }, from, fresh);
+  else if (change.base && linted && stages.rollout)
+    return upgradeStep({ ...context, change, linted }, await stages.rollout(), fresh);
   return null;
 }
 
-async function testHardStarts(context: StepContext & ExperimentContext): Promise<Block | null> {
-  const { change, state } = context;
+async function testHardStarts(context: StepContext): Promise<Block | null> {
+  const { change, state, runs, stages } = context;
   const { fresh, baseFailsAt } = state;
-  if (!change.base || !fresh || !hasStarted(fresh) || baseFailsAt === 0) return null;
-  return hardStartsStep({ ...context, change }, fresh);
+  const { installed } = runs;
+  const known = fresh ?? (installed && { ...installed.freshInstall, report: installed });
+  if (!change.base || !stages.hardStarts || !known) return null;
+  if (baseFailsAt === 0 || (fresh && !hasStarted(fresh))) return null;
+  return hardStartsStep({ ...context, change }, stages.hardStarts, known);
 }
 
 function isSameRedis({ change: { base, from }, linted }: StepContext): boolean {

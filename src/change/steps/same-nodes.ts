@@ -11,10 +11,11 @@ import type { Change } from '../change.ts';
 import type { RunningContext } from '../context.ts';
 
 /** Runs are compared, so on kind each side gets the nodes that the larger one needs. */
-export async function withSameNodes(
-  context: RunningContext<Change>,
-): Promise<RunningContext<Change>> {
-  const { plan, change, runs, signal } = context;
+export async function withSameNodes<Context extends Omit<RunningContext<Change>, 'runs'>>(
+  context: Context,
+  say: (text: string) => void,
+): Promise<Context> {
+  const { plan, change, signal } = context;
   if (change.base === null || !mayAddNodes(plan)) return context;
   const count = nodesForSides([change.base.source.objects, change.head.source.objects]);
   if (count === null) return context;
@@ -27,6 +28,6 @@ export async function withSameNodes(
     if (error instanceof UsageError) return context;
     throw error;
   }
-  runs.say(`for both sides of the change, ${addedNodesText(count)}`);
+  say(`for both sides of the change, ${addedNodesText(count)}`);
   return { ...context, plan: fitted };
 }

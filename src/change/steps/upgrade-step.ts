@@ -3,28 +3,34 @@ import { reasonsOf } from '../../checker/compose.ts';
 import { freshInstall, operatorGaps, warningsBeforeRollout } from '../../checker/upgrade-facts.ts';
 import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { defaultFault, upgradeFault } from '../../model/fault.ts';
-import type { Plan } from '../../model/plan.ts';
 import { excludedSuffix, notTestedPrefix, type Report } from '../../model/report.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import { isFailure } from '../../model/verdict/finding.ts';
+import type { Installed } from '../../run/run-options.ts';
 import { type PlannedUpgrade, upgradeFromBase } from '../../run/upgrade-from-base.ts';
 import { unreadSettings } from '../../source/upgrade/rollout.ts';
 import { readEvents, readEvidence } from '../../stored/stored-evidence.ts';
 import {
   afterFailover,
   reachedRollout,
+  startsAfterFailover,
   stepsOfRollout,
   withoutFailover,
 } from '../../trials/failover-first.ts';
 import { failuresIn, rolloutStep } from '../../trials/failures.ts';
-import { hasStarted, idsOf, type RunHead, type Trial } from '../../trials/trial.ts';
-import { runUpgrade, type Upgraded, type UpgradeOptions } from '../../trials/upgrade-runs.ts';
+import type { Planning } from '../../trials/planner.ts';
+import { hasStarted, idsOf, oncePerRun, type Trial } from '../../trials/trial.ts';
+import {
+  earlyUpgrade,
+  runUpgrade,
+  type Upgraded,
+  type UpgradeOptions,
+} from '../../trials/upgrade-runs.ts';
 import type { BaseSetup } from '../change.ts';
 import { blame } from '../compare/blame.ts';
-import { whyShared } from '../compare/doubts.ts';
 import { settingsOf } from '../compare/read-change.ts';
 import type { Block, ChangeState, RunningContext } from '../context.ts';
-import { type Experiment, type ExperimentContext, judgeExperiment } from './experiment.ts';
+import { type Attempts, type ExperimentContext, judgeExperiment, numbered } from './experiment.ts';
 import { factsOf } from './failover-step.ts';
 import type { LintedChange } from './lint-change.ts';
 import { findingsWithLossAllowed } from './reviewed-report.ts';
@@ -34,13 +40,47 @@ export const baseRestart = 'base-restart';
 
 type UpgradeContext = ExperimentContext & RunningContext & { readonly linted: LintedChange };
 
+/** What the upgrade needs beside the runs. */
+export interface Rollout {
+  readonly from: BaseSetup;
+  /** Or why there is none. */
+  readonly upgrade: PlannedUpgrade | string;
+  /** Why the base's restart would be no control; null if it is one. */
+  readonly whyNoControl: string | null;
+}
+
+/** Lets the upgrade and its control begin while the fresh install runs. */
+export function expectUpgrade(
+  runs: Planning,
+  installed: Installed,
+  { upgrade, whyNoControl }: Rollout,
+): void {
+  const first = earlyUpgrade(upgrade)?.(installed);
+  if (!first || typeof upgrade === 'string') return;
+  runs.expect(first, 'needed');
+  if (whyNoControl === null && !upgrade.isByOperator)
+    runs.expect(restartOf(upgrade, startsAfterFailover(upgrade, installed))(1), 'control');
+}
+
+function restartOf({ restart }: PlannedUpgrade, isAfterFailover: boolean): Attempts {
+  return (number) => ({
+    head: { name: numbered(baseRestart, number), purpose: 'the base rolled onto itself' },
+    plan: isAfterFailover ? afterFailover(restart) : restart,
+  });
+}
+
+const freshInstallOf = oncePerRun(({ reportDir }) => freshInstall(readEvents(reportDir)));
+const warningsOfBase = oncePerRun(({ report, reportDir }) =>
+  warningsBeforeRollout(report, () => readEvidence(reportDir, report)),
+);
+
 /**
  * Rolls the change out onto the base. The control is the base rolled onto itself.
  * @param asCure for `fix --base`, whose rollout must pass: makes the runs that avoid the base's defects
  */
 export async function upgradeStep(
   context: UpgradeContext,
-  from: BaseSetup,
+  { from, upgrade, whyNoControl: given }: Rollout,
   fresh: Trial,
   asCure?: (ran: Upgraded, upgrade: PlannedUpgrade, options: UpgradeOptions) => Promise<Upgraded>,
 ): Promise<Block | null> {
@@ -49,7 +89,6 @@ export async function upgradeStep(
     state.skipped(upgradeFault, why);
     return null;
   };
-  const upgrade = await planUpgrade(context, from);
   if (typeof upgrade === 'string') return skip(upgrade);
   if (upgrade.note) runs.say(upgrade.note);
   const { undecided: untestable = [], assumed = [] } = upgrade.hidden ?? {};
@@ -61,24 +100,29 @@ export async function upgradeStep(
     return null;
   }
 
-  const madeBefore = runs.trials.length;
+  const ofOperator = upgrade.isByOperator && 'no restart repeats how an operator rolls its pods';
+  const whyNoControl = (!asCure && ofOperator) || given;
+  let hasRun = false;
   const options: UpgradeOptions = {
     fresh: fresh.report,
-    freshInstall: freshInstall(readEvents(fresh.reportDir)),
+    freshInstall: freshInstallOf(fresh),
     hasFailedDeletion: state.failures.some(
       ({ step, base }) => base.failed > 0 && step.startsWith(defaultFault),
     ),
     async run(head, plan) {
       const trial = await runs.run(head, plan);
-      state.factsOfBase ??= factsOf(trial);
-      return { ...trial, reportDir: relative('.', trial.reportDir) };
+      hasRun = true;
+      return noted(trial, state);
     },
   };
   const ran = await runUpgrade(upgrade, options)
     .then((first) => asCure?.(first, upgrade, options) ?? first)
     .catch((error: unknown) => {
-      if (error instanceof UsageError && runs.trials.length === madeBefore)
-        return skip(error.message);
+      if (error instanceof UsageError && !hasRun) return skip(error.message);
+      if (whyNoControl === null) {
+        const isAfterFailover = !hasRun && startsAfterFailover(upgrade, options);
+        runs.expect(restartOf(upgrade, isAfterFailover)(1), 'control');
+      }
       throw error;
     });
   if (ran === null) return null;
@@ -99,49 +143,44 @@ export async function upgradeStep(
       return skip(`${text}; see ${reportDir}`);
     state.notTested(text);
   }
-  const ofOperator = upgrade.isByOperator
-    ? 'no restart repeats how an operator rolls its pods'
-    : null;
-  const whyNoControl = asCure
-    ? 'a cure must pass its rollout'
-    : (ofOperator ?? (await whyShared(context)));
   return judgeRollout(ran, upgrade, whyNoControl, options, context);
+}
+
+/** Each rollout begins on the base, so it shows the base's failover. */
+function noted(trial: Trial, state: ChangeState): Trial {
+  state.factsOfBase ??= factsOf(trial);
+  return { ...trial, reportDir: relative('.', trial.reportDir) };
 }
 
 async function judgeRollout(
   first: Upgraded,
   upgrade: PlannedUpgrade,
   whyNoControl: string | null,
-  { run, freshInstall }: UpgradeOptions,
+  { freshInstall }: UpgradeOptions,
   context: UpgradeContext,
 ): Promise<Block | null> {
   const { state } = context;
   const { isAfterFailover } = first;
-  async function rollOut(head: RunHead, plan: Plan): Promise<Trial> {
-    const trial = await run(head, isAfterFailover ? afterFailover(plan) : plan);
-    const isReached = isAfterFailover ? reachedRollout(trial) : hasStarted(trial);
-    if (isReached || trial.report.verdict !== 'fail') return withoutFailover(trial);
-    return { ...trial, report: { ...trial.report, verdict: 'inconclusive', checks: [] } };
-  }
-  const restart: Experiment['again'] = (head) =>
-    rollOut({ ...head, purpose: 'the base rolled onto itself' }, upgrade.restart);
+  const again = { ...upgrade.plan, keep: 'never' } as const;
   const { block, trial } = await judgeExperiment(
     {
       stage: 'upgrade',
       first,
-      again: (head) =>
-        rollOut(
-          { ...head, purpose: 'the upgrade again', freshInstall },
-          { ...upgrade.plan, keep: 'never' },
-        ),
-      control: whyNoControl ?? restart,
-      controlName: baseRestart,
+      again: (number) => ({
+        head: { name: numbered(first.name, number), purpose: 'the upgrade again', freshInstall },
+        plan: isAfterFailover ? afterFailover(again) : again,
+      }),
+      control: whyNoControl ?? restartOf(upgrade, isAfterFailover),
+      read(given) {
+        const one = noted(given, state);
+        const isReached = isAfterFailover ? reachedRollout(one) : hasStarted(one);
+        if (isReached || one.report.verdict !== 'fail') return withoutFailover(one);
+        return { ...one, report: { ...one.report, verdict: 'inconclusive', checks: [] } };
+      },
       stepsOf: () => stepsOfRollout(first),
       rulingOn: (one) => rulingOn(one, upgrade, context),
       warningsOf(one) {
-        const ofBase = warningsBeforeRollout(one.report, () =>
-          readEvidence(one.reportDir, one.report),
-        );
+        const ofBase = warningsOfBase(one);
         for (const id of ofBase) state.warningsOfBase.add(id);
         // The fresh install has those of the base's warnings that the change keeps.
         return one.report.warnings?.filter(({ id }) => !ofBase.includes(id)) ?? [];
@@ -161,11 +200,10 @@ async function judgeRollout(
 }
 
 function rulingOn(trial: Trial, { hidden }: PlannedUpgrade, { linted }: UpgradeContext): Ruling {
-  const { report, reportDir } = trial;
-  return applyWaivers(report, {
+  return applyWaivers(trial.report, {
     waivers: linted.waivers,
     untestable: [...(hidden?.undecided ?? []), ...gapsOfOperator(trial).map(({ text }) => text)],
-    withLossAllowed: () => findingsWithLossAllowed(reportDir, report),
+    withLossAllowed: () => findingsWithLossAllowed(trial),
   });
 }
 
@@ -173,14 +211,14 @@ function rulingOn(trial: Trial, { hidden }: PlannedUpgrade, { linted }: UpgradeC
 function creditCures(ofBase: Trial | undefined, fresh: Trial, state: ChangeState): void {
   if (!ofBase || fresh.report.verdict !== 'pass' || state.failures.length > 0) return;
   if (hasStarted(ofBase) && !fresh.report.faults.some(({ name }) => name === defaultFault)) return;
-  const passed = { failures: [], open: [], isDecided: true };
+  const passed = { failures: [], gaps: [], passes: [], hasVerdict: true };
   const failures = failuresIn(ofBase.report).filter(({ rank }) => rank <= 1);
   state.failures.push(...blame([passed], [{ ...passed, failures }]).compared);
 }
 
 /** @returns why there is no upgrade, instead */
 export async function planUpgrade(
-  context: RunningContext,
+  context: Omit<RunningContext, 'runs'>,
   from: BaseSetup,
 ): Promise<PlannedUpgrade | string> {
   const { base, plan, change, signal } = context;

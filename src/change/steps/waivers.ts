@@ -14,7 +14,7 @@ import { regressionRule } from '../../lint/rules/upgrade.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Report } from '../../model/report.ts';
 import { type CheckId, checkIds, checkTraits } from '../../model/verdict/checks.ts';
-import type { Finding } from '../../model/verdict/finding.ts';
+import { type Finding, isStalled } from '../../model/verdict/finding.ts';
 import type { Verdict } from '../../model/verdict/verdict.ts';
 import { allObjects } from '../../source/select/left-out.ts';
 import type { Side } from '../change.ts';
@@ -129,6 +129,8 @@ export interface Ruling {
   readonly violations: readonly Finding[];
   /** Checks that a waived failure left with nothing to judge. */
   readonly unreached: readonly Finding[];
+  /** Undecided checks that a waiver accepts. */
+  readonly accepted: readonly Finding[];
   readonly undecided: readonly Finding[];
 }
 
@@ -153,10 +155,21 @@ export function applyWaivers(report: Report, context: WaiverContext): Ruling {
     ({ id, observed }) => id === 'upgrade-accepted' && context.untestable.includes(observed),
   );
   const unreached = open.filter((one) => followsFrom(waived, one));
-  const undecided = open.filter((one) => !untested.includes(one) && !unreached.includes(one));
+  const rest = open.filter((one) => !untested.includes(one) && !unreached.includes(one));
+  const accepted = rest.filter(
+    (one) => mayWaiveOpen(one) && context.waivers.some(({ id }) => id === one.id),
+  );
+  const undecided = rest.filter((one) => !accepted.includes(one));
 
-  const verdict = verdictWithout(report, [...waived, ...untested, ...unreached]);
-  return { verdict, waived, unwaived, violations, unreached, undecided };
+  const verdict = verdictWithout(report, [...waived, ...untested, ...unreached, ...accepted]);
+  return { verdict, waived, unwaived, violations, unreached, accepted, undecided };
+}
+
+/** No waiver covers what may be a loss or a duplicate, or what a calmer machine would decide. */
+export function mayWaiveOpen(finding: Finding): boolean {
+  const { id, dataLoss, contradiction } = finding;
+  const mayBeOfData = checkTraits[id].aboutData !== null || dataLoss !== undefined;
+  return !mayBeOfData && contradiction === undefined && !isStalled(finding);
 }
 
 /** Two owners, two values, a duplicate or an impossible count. Data that is only missing is none. */

@@ -34,7 +34,11 @@ export function takeovers({
             successorOf(topology, after, target, expectation)?.uid === view.uid,
         ),
     );
-  return ofKind(events, 'view').flatMap(({ atUs, view }) => {
+  const views = ofKind(events, 'view');
+  const isUnmarked = (fromUs: number, toUs: number): boolean =>
+    views.some(({ view }) => view.sentinel || view.server?.nodes.length) &&
+    !views.some(({ atUs, view }) => atUs >= fromUs - markedUs && atUs <= toUs && marksDown(view));
+  return views.flatMap(({ atUs, view }) => {
     const { uid, pod, server } = view;
     if (server === null) return [];
     if (server.replication.role === 'master') {
@@ -51,8 +55,19 @@ export function takeovers({
     const fromUs = next && next.uid !== uid ? next.atUs : atUs;
     const which = aimedAt(view, atUs, faults) ? 'leaves running' : 'did not target';
     const text = `${pod}, which the fault ${which}, was replaced as master at ${momentText(fromUs)} while it was running`;
-    return [{ pod, node: server.myId ?? server.runId, fromUs, toUs: atUs, text }];
+    const takeover = { pod, node: server.myId ?? server.runId, fromUs, toUs: atUs, text };
+    return [isUnmarked(fromUs, atUs) ? { ...takeover, isUnmarked: true as const } : takeover];
   });
+}
+
+/** How long before a promotion the mark may have been set, µs. An election takes seconds. */
+const markedUs = 15_000_000;
+
+function marksDown({ sentinel, server }: NodeView): boolean {
+  const watched = (sentinel?.masters ?? []).flatMap((master) => [master, ...master.replicas]);
+  return [...watched, ...(server?.nodes ?? [])].some(({ flags }) =>
+    flags.some((flag) => ['s_down', 'fail?', 'fail'].includes(flag)),
+  );
 }
 
 /** The node that a replica in a cluster follows; null elsewhere. */

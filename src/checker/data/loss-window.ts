@@ -1,3 +1,4 @@
+import { longestStallUs } from '../../expectations/host-stall.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { formatMs } from '../../model/duration.ts';
 import type { FaultTarget } from '../../model/fault.ts';
@@ -235,6 +236,8 @@ function stretched(run: RunIndex, window: LossWindow): LossWindow {
  * silence, µs.
  */
 const behindUs = 2_000_000;
+/** A master is marked as down for about this long at least, so such a stall can keep the polls from seeing it, µs. */
+const hidesMarkUs = 1_000_000;
 
 /**
  * Windows that come from stalls of the machine. A healthy master was then rightly taken for
@@ -246,7 +249,10 @@ export function stallWindows(run: RunIndex): readonly LossWindow[] {
   return run.takeovers.flatMap(({ node, text, ...seen }) => {
     const fromUs = seen.fromUs - silenceUs - behindUs;
     const { toUs } = seen;
-    if (!stalledDuring(processStalls(run), fromUs, seen.fromUs)) return [];
+    const host = processStalls(run);
+    if (!stalledDuring(host, fromUs, seen.fromUs)) return [];
+    // Without a mark, something asked for the failover.
+    if (seen.isUnmarked && longestStallUs(host.stalls, fromUs, toUs) < hidesMarkUs) return [];
     return [
       {
         faultId: '',

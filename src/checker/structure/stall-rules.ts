@@ -62,7 +62,7 @@ const rules: { readonly [K in Kind]: Rule<K> } = {
   'peer-flags': transient,
   'two-roles': transient,
   'pods-disagree': transient,
-  unreplicated: transient,
+  unreplicated: whileNodesAreLeft,
   'listed-replica-only': transient,
   'unlisted-replica': transient,
   'follows-nobody': transient,
@@ -70,7 +70,7 @@ const rules: { readonly [K in Kind]: Rule<K> } = {
   'no-slots-owned': transient,
   'lonely-slots': transient,
 
-  'too-few-replicas': transient,
+  'too-few-replicas': whileNodesAreLeft,
   // A replica dials a deleted pod's address until somebody gives it another, as a Sentinel does.
   'link-down': ({ master, astray }, circumstances) => {
     const isDead = astray && typeof master === 'string' && wasOfPod(master, circumstances);
@@ -114,6 +114,16 @@ const rules: { readonly [K in Kind]: Rule<K> } = {
   }),
   'service-astray': transient,
 };
+
+/** A replaced master claims its slots for a moment, and is then a node that is left. */
+function whileNodesAreLeft(
+  { lacksNodes }: { readonly lacksNodes?: true },
+  { all }: Circumstances,
+): StallEffect {
+  const isLeft =
+    !lacksNodes || all.some(({ violation }) => violation.kind === 'slots-claimed-twice');
+  return { delaysCure: isLeft, mayCause: isLeft };
+}
 
 function wasOfPod(address: string, { podIps }: Repairers): boolean {
   return podIps.has(address.slice(0, address.lastIndexOf(':')));

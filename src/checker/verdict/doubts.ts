@@ -14,15 +14,24 @@ export function withDoubts(
 ): readonly Finding[] {
   return findings.map((finding) =>
     finding.verdict === 'inconclusive'
-      ? { ...finding, doubt: doubtOf(run, finding, ofLoad) }
+      ? { ...finding, doubt: doubtOf(run, finding, findings, ofLoad) }
       : finding,
   );
 }
 
-function doubtOf(run: RunIndex, finding: Finding, ofLoad: readonly Finding[]): Doubt {
+function doubtOf(
+  run: RunIndex,
+  finding: Finding,
+  all: readonly Finding[],
+  ofLoad: readonly Finding[],
+): Doubt {
   const { id, faultId, doubt, starved, unanswered } = finding;
   const fault = run.faults.find((one) => one.id === faultId);
-  if (doubt === 'unobserved' && fault && isPolled(run, id)) {
+  // The polls sufficed to fail the structure, so what is missing is a server, and no stall explains that.
+  const staysBroken = all.some(
+    (one) => one.faultId === faultId && one.verdict === 'fail' && isPolled(run, one.id),
+  );
+  if (doubt === 'unobserved' && fault && isPolled(run, id) && !staysBroken) {
     return doubtOfMissing(run, { fromUs: fault.beginUs, toUs: fault.endUs });
   }
   if (doubt !== undefined) return doubt;

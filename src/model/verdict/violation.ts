@@ -111,6 +111,8 @@ export type ClusterViolation =
       readonly node: NodeName;
       readonly slots: string;
       readonly before: number;
+      /** More nodes own slots than before, so too few are left to be their replicas. */
+      readonly lacksNodes?: true;
     }
   | { readonly kind: 'listed-replica-only' | 'unlisted-replica'; readonly pod: string }
   | { readonly kind: 'follows-nobody'; readonly pod: string; readonly node: NodeName }
@@ -128,7 +130,12 @@ export type ClusterViolation =
  * Violations about replicas, in cluster mode and outside. `master` is a node, or a pod or address.
  */
 export type ReplicaViolation =
-  | { readonly kind: 'too-few-replicas'; readonly now: number; readonly before: number }
+  | {
+      readonly kind: 'too-few-replicas';
+      readonly now: number;
+      readonly before: number;
+      readonly lacksNodes?: true;
+    }
   | {
       readonly kind: 'link-down';
       readonly pod: string;

@@ -59,7 +59,7 @@ export function whyAllAlone(plan: Plan, setup: Deployed): string | null {
   return needsOf(plan, setup).cores >= 1 ? 'its load, data and pods take a whole core' : null;
 }
 
-function hasHostPath(object: KubeObject): boolean {
+export function hasHostPath(object: KubeObject): boolean {
   const sources =
     object.kind === 'PersistentVolume'
       ? [object.spec]

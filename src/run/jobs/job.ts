@@ -16,7 +16,7 @@ export interface Order
   readonly plan: Plan;
   /** Whether a failed run writes fix.patch. */
   readonly writesPatch: boolean;
-  /** The working folder of a job in a process of its own; left out: the command's. */
+  /** The working folder during the run; left out: the command's. */
   readonly cwd?: string;
 }
 
@@ -24,7 +24,7 @@ export interface Order
 export interface Watchers extends Pick<RunOptions, 'onFirstFault'> {
   readonly progress: Progress;
   readonly signal: AbortSignal;
-  /** Stands in for `launch`. Such a run stays in the command's process and its working folder. */
+  /** Stands in for `launch`. Such a run stays in the command's process. */
   readonly launch?: Launch | undefined;
 }
 
@@ -65,7 +65,8 @@ export function openLocalJob(
 ): Job {
   const shared = shareProvider(id, undo);
   return {
-    async run({ plan, writesPatch, cwd: _, ...order }, { launch: start = launch, ...watchers }) {
+    async run({ plan, writesPatch, cwd, ...order }, { launch: start = launch, ...watchers }) {
+      using _ = cwd === undefined ? null : enterFolder(cwd);
       const createdBeforeMs = shared.creationMs();
       const { report, failure, reported } = await start(plan, {
         ...order,
@@ -83,4 +84,10 @@ export function openLocalJob(
     isUsable: () => true,
     close: shared.dispose,
   };
+}
+
+function enterFolder(folder: string): Disposable {
+  const home = process.cwd();
+  process.chdir(folder);
+  return { [Symbol.dispose]: () => process.chdir(home) };
 }

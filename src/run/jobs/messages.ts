@@ -1,6 +1,7 @@
 /** What a command and the process of one of its jobs tell each other. Plans may hold secrets, so none is an argument. */
 import {
   describeError,
+  ImageGoneError,
   InfrastructureError,
   InterruptedError,
   type Position,
@@ -66,6 +67,8 @@ type ErrorClass = keyof typeof errorClasses;
 export interface SentError {
   readonly class: ErrorClass;
   readonly message: string;
+  /** The image that cannot be pulled. */
+  readonly image?: string;
   readonly usage?: { readonly position?: Position; readonly kind?: UsageErrorKind };
 }
 
@@ -73,6 +76,7 @@ export function sentError(error: unknown): SentError {
   const names = Object.keys(errorClasses) as ErrorClass[];
   const name = names.find((one) => error instanceof errorClasses[one]) ?? 'InfrastructureError';
   const message = describeError(error);
+  if (error instanceof ImageGoneError) return { class: name, message, image: error.image };
   if (!(error instanceof UsageError)) return { class: name, message };
   const { position, kind } = error;
   // The new error puts its position in front again.
@@ -84,7 +88,8 @@ export function sentError(error: unknown): SentError {
   };
 }
 
-export function receivedError({ class: name, message, usage }: SentError): Error {
+export function receivedError({ class: name, message, usage, image }: SentError): Error {
+  if (image !== undefined) return new ImageGoneError(image, message);
   return name === 'UsageError' || name === 'UnsuitableFaultError'
     ? new errorClasses[name](message, usage)
     : new errorClasses[name](message);

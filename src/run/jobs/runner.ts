@@ -131,7 +131,11 @@ export function runnerOn(
     const isLocal = jobs === 1 || launch !== undefined;
     const idle = isLocal ? idleHere : idleElsewhere;
     const job = idle.pop() ?? openJob(isLocal);
+    // On kind each job holds a cluster, so one that would wait beyond the number of jobs ends.
+    const spare = isLocal ? idleElsewhere : idleHere;
+    const closing = spare.length + idle.length + turns.size > jobs ? spare.splice(0, 1) : [];
     try {
+      for (const one of closing) await close(one);
       const result = await job.run(order, {
         launch,
         progress: { ...shown, phase },

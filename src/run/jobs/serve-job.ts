@@ -28,7 +28,6 @@ function send(message: FromJob): Promise<unknown> {
 export function serveJob(lint: RunLint, stop: AbortSignal): Promise<void> {
   const ended = Promise.withResolvers<void>();
   const journal = remoteJournal();
-  const home = process.cwd();
   let job: Job | null = null;
   let abort = new AbortController();
   const threw = (error: unknown): FromJob => ({ kind: 'threw', error: sentError(error) });
@@ -36,7 +35,6 @@ export function serveJob(lint: RunLint, stop: AbortSignal): Promise<void> {
   async function run({ order, piped }: Extract<ToJob, { kind: 'run' }>): Promise<FromJob> {
     if (job === null) throw new Error('the job was not opened');
     adoptPipedInputs(piped);
-    process.chdir(order.cwd ?? home);
     abort = new AbortController();
     const { failure, ...result } = await job.run(order, {
       progress: remoteProgress(),

@@ -4,6 +4,8 @@ import type { Plan, ProviderName } from '../../model/plan.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { partOfPod } from '../../source/parts/part.ts';
 import type { Setup } from '../../source/setup.ts';
+import { topologyOf } from '../../topology/catalogue.ts';
+import { faultListOf } from '../../topology/fault-list.ts';
 import { clientObjects, type PackedClient } from '../clients/client-objects.ts';
 import { builtImages } from '../clients/prepare-clients.ts';
 import { InsufficientLoad, type KeyCleanup, type RunContext } from '../context.ts';
@@ -21,6 +23,7 @@ import { holdingDrillJobs } from '../setup/drill.ts';
 import { fittingRequests } from '../setup/fit-requests.ts';
 import { generatorJob } from '../setup/harness/generator-job.ts';
 import { bothSides, replacingImages } from '../setup/replace-images.ts';
+import { topologyNow } from '../setup/start/detect-topology.ts';
 import { supplyStandIns } from '../setup/start/supply-stand-ins.ts';
 import { afterSteps } from '../setup/steps/after-steps.ts';
 import { unwatchedPods } from '../setup/steps/operator-logs.ts';
@@ -152,8 +155,13 @@ function announceFirstFault(
     if (event.kind !== 'phase' || event.name !== 'inject') return;
     unsubscribe();
     const { events } = recorder;
-    const { foundLogin } = execution.plan.setup;
+    const { plan, setup, chosen: provider } = execution;
+    if (provider === null) return;
+    const { foundLogin } = plan.setup;
+    const topology = topologyNow(setup.topology, events);
     onFirstFault({
+      environment: { provider, topology },
+      faultList: faultListOf(plan, topologyOf(topology), events),
       formedByTool: events.some((one) => one.kind === 'formed' && one.ok && one.by === 'tool'),
       freshInstall: freshInstall(events),
       ...(foundLogin && { foundLogin }),

@@ -27,6 +27,11 @@ export function replicationViolations(
     if (problem) found.push(replicationViolation(replica.pod.name, problem));
   }
   const inSync = countInSync(snapshot);
+  const expectedCount = expectation.shards.reduce((sum, shard) => sum + shard.replicas, 0);
+  const owners = snapshot.seen.filter(({ myself }) => myself?.slots.length).length;
+  const others = snapshot.seen.length + snapshot.unseen.length - owners;
+  const lack =
+    owners > expectation.shards.length && others < expectedCount && ({ lacksNodes: true } as const);
   for (const { pod, id, myself } of snapshot.seen) {
     if (!id || !myself?.flags.includes('master')) continue;
     const slots = parseRanges(myself.slots);
@@ -37,17 +42,17 @@ export function replicationViolations(
     if (before > 0 && (inSync.get(id) ?? 0) === 0 && snapshot.unseen.length === 0) {
       const node = nodeName(snapshot, id);
       const violation = { kind: 'unreplicated', node, slots: formatRanges(slots), before } as const;
-      found.push(replicationViolation(pod.name, violation));
+      found.push(replicationViolation(pod.name, { ...violation, ...lack }));
     }
   }
   const inSyncCount = [...inSync.values()].reduce((sum, count) => sum + count, 0);
-  const expectedCount = expectation.shards.reduce((sum, shard) => sum + shard.replicas, 0);
   if (inSyncCount + snapshot.unseen.length < expectedCount) {
     found.push(
       replicationViolation(null, {
         kind: 'too-few-replicas',
         now: inSyncCount,
         before: expectedCount,
+        ...lack,
       }),
     );
   }

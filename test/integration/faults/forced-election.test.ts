@@ -6,6 +6,9 @@ import { finding, openWorkspace, readReport } from '../../support/run-tool.ts';
 
 /** Goal: behind a handover, a set-up that elects passes, and one that cannot elect fails. */
 
+const secret =
+  '{apiVersion: v1, kind: Secret, metadata: {name: redis-sentinel-auth}, stringData: {password: pw-7f3a9c41}}';
+
 async function defaultRun(name: string, ...edits: [from: string | RegExp, to: string][]) {
   using workspace = openWorkspace();
   const shipped = readFileSync(
@@ -15,7 +18,7 @@ async function defaultRun(name: string, ...edits: [from: string | RegExp, to: st
   const file = join(workspace.dir, 'redis.yaml');
   writeFileSync(
     file,
-    edits.reduce((text, [from, to]) => text.replace(from, to), shipped),
+    `${edits.reduce((text, [from, to]) => text.replace(from, to), shipped)}\n---\n${secret}`,
   );
   const flags = ['--provider', 'embedded', '--rate', '60', '--crash=false'];
   const ended = await runForVerdict(workspace, ['run', '--manifests', file, ...flags]);

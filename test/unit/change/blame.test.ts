@@ -8,17 +8,24 @@ const steps = { install: 0, deletion: 1, crash: 2, rollout: 1 };
 
 /** Each failure is `CHECK STEP [SUBJECT]`, and one that ends with `?` is an open race. */
 function run(...failures) {
+  return { hasVerdict: true, gaps: [], passes: [], failures: failures.map((text) => seen(text)) };
+}
+function seen(text, more = {}) {
+  const [check, step = 'deletion', subject = null] = text.replace('?', '').split(' ');
+  const finding = { id: check, observed: text, faultId: 'f1', ...more };
+  const isRace = text.endsWith('?');
   return {
-    isDecided: true,
-    open: [],
-    failures: failures.map((text) => {
-      const [check, step = 'deletion', subject = null] = text.replace('?', '').split(' ');
-      const finding = { id: check, observed: text, ...(text.endsWith('?') && { isRace: true }) };
-      return { check, step, subject, rank: steps[step], finding };
-    }),
+    check,
+    step,
+    subject,
+    rank: steps[step],
+    finding: { ...finding, ...(isRace && { isRace }) },
   };
 }
-const undecided = { ...run(), isDecided: false };
+const undecided = { ...run(), hasVerdict: false };
+const open = (of, ...texts) => ({ ...of, gaps: texts.map((text) => seen(text)) });
+const stalledIn = (of, text) => ({ ...of, gaps: [seen(text, { doubt: 'stall' })] });
+const passing = (of, ...texts) => ({ ...of, passes: texts.map((text) => seen(text)) });
 
 /** Makes the runs that the rule asks for. A side's last outcome repeats. */
 function play(change, base) {
@@ -39,7 +46,8 @@ function play(change, base) {
 }
 
 const [ghosts, late] = [run('no-ghosts'), run('outage-within-budget')];
-const stalled = { ...run('promotion'), isDecided: false, open: ['no-ghosts'] };
+const stalled = stalledIn(run('promotion'), 'no-ghosts');
+const job = open(run(), 'app-survives crash job');
 const race = ['counter-continuity?', 'linearizable?', 'single-master?'];
 
 // biome-ignore format: one case in each line
@@ -62,7 +70,7 @@ test.each([
   ['a step that the base never reaches', [run('data-kept crash')], [ghosts], 'pass', 'cbbb'],
   ['a step that the base passes after its failure', [run('data-kept crash')], [ghosts, { ...ghosts, reached: 2 }], 'fail', 'cbbb'],
   ['a step that the base reaches once', [run('data-kept crash')], [ghosts, run(), ghosts], 'fail', 'cbbb'],
-  ['a check that the failure of the base leaves open', [run('ip-rewrite')], [{ ...ghosts, open: ['ip-rewrite'] }], 'pass', 'cbbb'],
+  ['a check that the failure of the base leaves open', [run('ip-rewrite')], [open(ghosts, 'ip-rewrite')], 'pass', 'cbbb'],
   ['two sides that never form', [run('topology-formed install')], [run('topology-formed install')], 'pass', 'cb'],
   ['a change that never forms', [run('topology-formed install')], [ghosts], 'fail', 'cbcbb'],
   ['a refused upgrade, which no restart could share', [run('upgrade-accepted rollout')], [run()], 'fail', 'cc'],
@@ -71,11 +79,23 @@ test.each([
   ['an undecided run that is a repeat already', [{ ...undecided, isRepeat: true }], [run()], 'inconclusive', 'c'],
   ['an undecided base', [ghosts], [undecided], 'inconclusive', 'cbb'],
   ['a base that is undecided once', [ghosts], [undecided, run()], 'fail', 'cbbcbb'],
-  ['an old failure beside a stall', [{ ...ghosts, isDecided: false }], [ghosts], 'inconclusive', 'cbc'],
+  ['an old failure beside a stall', [stalledIn(ghosts, 'data-kept')], [ghosts], 'inconclusive', 'cbc'],
   ['a new failure that a stall hid once beside an old one', [stalled, run('promotion', 'no-ghosts')], [run('promotion')], 'fail', 'cbccbb'],
   ['a new failure that stalls keep from recurring', [stalled, run('promotion', 'no-ghosts'), stalled], [run('promotion')], 'inconclusive', 'cbccc'],
-  ['an old failure beside a new gap', [{ ...ghosts, open: ['data-kept'] }], [ghosts], 'inconclusive', 'cbc'],
-  ["an old failure beside the base's gap", [{ ...ghosts, open: ['data-kept'] }], [{ ...ghosts, open: ['data-kept'] }], 'pass', 'cb'],
+  ['an old failure beside a new gap', [open(ghosts, 'data-kept')], [ghosts], 'inconclusive', 'cbc'],
+  ["an old failure beside the base's gap", [open(ghosts, 'data-kept')], [open(ghosts, 'data-kept')], 'pass', 'cb'],
+  ["a new failure before the base's stall", [ghosts], [stalledIn(run(), 'promotion crash')], 'fail', 'cbcbb'],
+  ["a new failure after the base's stall", [run('no-ghosts crash')], [stalledIn(run(), 'promotion')], 'inconclusive', 'cbb'],
+  ['a new failure that the base passes beside a stall', [ghosts], [passing(stalledIn(run(), 'promotion'), 'no-ghosts')], 'fail', 'cbcbb'],
+  ['a check that both sides leave undecided', [job], [job], 'pass', 'cb'],
+  ['an undecided check that the base fails', [job], [run('app-survives crash job')], 'pass', 'cb'],
+  ['a check that only the change leaves undecided', [job], [run()], 'inconclusive', 'cbc'],
+  ['another undecided subject', [open(run(), 'app-survives crash web')], [job], 'inconclusive', 'cbc'],
+  ['an undecided check behind a base that never forms', [job], [run('topology-formed install')], 'inconclusive', 'cbc'],
+  ['a check that a stall leaves undecided in the base', [job], [stalledIn(run(), 'app-survives crash job')], 'inconclusive', 'cbc'],
+  ['a stall on both sides', [stalledIn(run(), 'promotion')], [stalledIn(run(), 'promotion')], 'inconclusive', 'cc'],
+  ['two runs that each decide what the other leaves', [stalledIn(run(), 'promotion'), passing(stalledIn(run(), 'no-ghosts crash'), 'promotion')], [run()], 'pass', 'cc'],
+  ['the same with a run that ended early', [{ ...stalledIn(run(), 'promotion'), isCut: true, reached: 1 }, passing(stalledIn(run(), 'no-ghosts crash'), 'promotion')], [run()], 'inconclusive', 'cc'],
   ['any failure without a control', [ghosts, run()], null, 'fail', 'c'],
   ['an open race without a control', [run(...race)], null, 'pass', 'c'],
 ])('%s', (_, change, base, verdict, order) => {
@@ -83,9 +103,9 @@ test.each([
 });
 
 test("a failure of the base's whole run excuses no step", () => {
-  const open = run('auth-enforced install');
-  open.failures[0].rank = 1;
-  expect(play([run('data-kept crash')], [open]).verdict).toBe('fail');
+  const whole = run('auth-enforced install');
+  whole.failures[0].rank = 1;
+  expect(play([run('data-kept crash')], [whole]).verdict).toBe('fail');
 });
 
 test('a repair gets credit, but not in a rollout, which stops the same pods on both sides', () => {

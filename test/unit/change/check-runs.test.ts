@@ -1,4 +1,12 @@
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
@@ -7,6 +15,7 @@ import { writeChangePage } from '../../../src/change/change-page.ts';
 import { changeLines } from '../../../src/change/result-text.ts';
 import { freshInstall } from '../../../src/checker/upgrade-facts.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
+import { seededRandom } from '../../../src/platform/random.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 import { releasedFiles, shapeOf } from '../cli/released-fixture.ts';
@@ -37,38 +46,52 @@ function outcome(...failures) {
   return { verdict: checks[0]?.verdict ?? 'pass', checks, faults: [faultOf({})] };
 }
 
-/** @param outcomes by the kind of run, in order; the last one repeats, and without any a run passes */
+/**
+ * @param outcomes by the kind of run, in order; the last one repeats, and without any a run passes
+ * @param order chooses which of the running deployments ends next
+ */
 async function check(
   outcomes,
   {
     jobs = 1,
     values = {},
-    first = 'beside',
+    order: choose = (_names) => 0,
     installed = {},
     leftovers = [],
     events = {},
     request: more = {},
+    signal = new AbortController().signal,
+    onRun = (_name) => {},
   } = {},
 ) {
-  const [kinds, places, plans, work] = [[], [], [], process.cwd()];
-  const ended = { beside: Promise.withResolvers(), 'fresh-install': Promise.withResolvers() };
-  async function run(order, { onFirstFault, launch }) {
+  const [kinds, places, plans, running, work] = [[], [], [], [], process.cwd()];
+  let mostAtOnce = 0;
+  const endOne = () => {
+    mostAtOnce = Math.max(mostAtOnce, running.length);
+    if (running.length > 0) running.splice(choose(running.map(({ name }) => name)), 1)[0].end();
+  };
+  async function run(order, watchers) {
     const { plan } = order;
-    const isEarly = !launch && basename(plan.reportDir) === 'upgrade';
-    const kind = isEarly ? 'beside' : kindOf(order);
+    const [name, kind] = [basename(plan.reportDir), kindOf(order)];
     places.push([basename(order.cwd ?? process.cwd()), relative(work, plan.reportDir)]);
+    onRun(name);
     kinds.push(kind);
     plans.push(plan);
     const folder = openReportFolder(plan.reportDir);
-    onFirstFault?.({ freshInstall: freshInstall([]), ...installed });
-    if (jobs > 1 && kind !== first && kinds.length <= 2) await ended[first].promise;
-    const own =
-      outcomes[basename(plan.reportDir).startsWith('base-restart') ? 'restart' : kind] ?? [];
-    const report = reportOf({ ...((own.length > 1 ? own.shift() : own[0]) ?? outcome()), plan });
+    const own = outcomes[name.startsWith('base-restart') ? 'restart' : kind] ?? [];
+    const attempt = Number(/-(\d)$/.exec(name)?.[1] ?? 1) + Number(order.secondRun !== undefined);
+    const report = reportOf({ ...(own[attempt - 1] ?? own.at(-1) ?? outcome()), plan });
+    const { environment, faultList } = report;
+    watchers.onFirstFault?.({
+      freshInstall: freshInstall([]),
+      environment,
+      faultList,
+      ...installed,
+    });
+    if (jobs > 1) await new Promise((end) => running.push({ name, end }));
     folder.write('report.json', JSON.stringify(report));
     folder.write('report.html', '<body>\n<main>\n<h1>');
     folder.write('summary.md', `## ${report.verdict}`);
-    ended[kind]?.resolve();
     writeEvents(folder.path, [
       { kind: 'routes', faultId: null, clients: [] },
       ...(events[kind] ?? []),
@@ -76,17 +99,15 @@ async function check(
     return { report };
   }
   const said = [];
-  const runner = { ...runnerWith(2, run), close: async () => leftovers };
-  const running = { ...calmContext, progress: { say: (text) => said.push(text) }, runner };
+  const runner = { ...runnerWith(8, run), close: async () => leftovers };
+  const options = { ...calmContext, signal, progress: { say: (text) => said.push(text) }, runner };
   const source = { ...emptySource, values: { manifests: 'redis.yaml', ...values } };
   const request = { base: '../base', planPath: null, source, failOn: 'failure', jobs, ...more };
-  return {
-    ...(await checkAgainstRef(request, running, new AbortController().signal)),
-    kinds,
-    places,
-    plans,
-    said,
-  };
+  const timer = setInterval(endOne, 5);
+  const result = await checkAgainstRef(request, options, signal).finally(() =>
+    clearInterval(timer),
+  );
+  return { ...result, kinds, places, plans, said, mostAtOnce };
 }
 
 const lostRoute = (name) => ({
@@ -97,16 +118,61 @@ const lostRoute = (name) => ({
 const old = lostRoute('web');
 const unapplied = { id: 'settings-applied' };
 
-test("the base runs in its own folder, reports into the head's, and repeats go side by side", async () => {
-  const result = await check({ 'fresh-install': [outcome(old)] }, { jobs: 2 });
+test("the base runs in its own folder, and reports into the head's", async () => {
+  const result = await check({ 'fresh-install': [outcome(old)] });
   expect(result.places).toEqual([
     ['work', 'report'],
-    ['work', 'report/upgrade'],
     ['base', 'report/base'],
     ['work', 'report/fresh-install-2'],
     ['base', 'report/base-2'],
     ['base', 'report/base-3'],
   ]);
+});
+
+describe('a check that stays undecided', () => {
+  const job = { id: 'app-survives', verdict: 'inconclusive', doubt: 'ambiguous' };
+  const waive = (id) =>
+    edit(
+      '  name: old\n',
+      `$&  annotations: {redis-k8s-chaos/lint-ignore: '${id} (the Job needs S3)'}\n`,
+    );
+
+  test('in the base too passes, and is named as not tested', async () => {
+    const result = await check({ 'fresh-install': [outcome(job)], control: [outcome(job)] });
+    expect(result).toMatchObject({ blocks: false, kinds: ['fresh-install', 'control', 'upgrade'] });
+    expect(headline()).toContain('partly untested');
+    expect(read('report/comment.md')).toContain('app-survives in master-delete, which the base');
+  });
+
+  test('only with the change has a waiver that works', async () => {
+    const outcomes = { 'fresh-install': [outcome(job)] };
+    const { verdict, waysThrough } = await check(outcomes);
+    expect([verdict, waysThrough[0].snippet.text]).toEqual([
+      'inconclusive',
+      expect.stringContaining('app-survives (REASON)'),
+    ]);
+    waive('app-survives');
+    expect((await check(outcomes)).blocks).toBe(false);
+    expect(headline()).toContain('partly untested');
+  });
+
+  test.each([
+    ['about a loss', { ...job, id: 'counter-continuity' }, outcome()],
+    ['after a stall', { ...job, doubt: 'stall' }, outcome()],
+  ])('%s has no waiver', async (_, finding, base) => {
+    waive(finding.id);
+    const result = await check({ 'fresh-install': [outcome(finding)], control: [base] });
+    expect(result).toMatchObject({
+      blocks: true,
+      waysThrough: [{ text: expect.stringContaining('Run the check again') }],
+    });
+  });
+
+  test('after a stall of the base says to run again', async () => {
+    const control = [outcome({ ...job, doubt: 'stall' })];
+    const { waysThrough } = await check({ 'fresh-install': [outcome(job)], control });
+    expect(waysThrough).toEqual([{ text: expect.stringContaining('Run the check again') }]);
+  });
 });
 
 test('the reason opens with what an inconclusive run decided, unless a failure was taken out', async () => {
@@ -391,50 +457,97 @@ describe('a rollout that fails', () => {
   });
 });
 
-describe.each(['beside', 'fresh-install'])('two jobs, of which %s ends first', (first) => {
-  const options = { jobs: 2, first };
-  test('the early upgrade counts as the first', async () => {
-    const result = await check(
-      { beside: [outcome(unapplied)], upgrade: [outcome(unapplied)] },
-      options,
-    );
-    expect(result.upgradeVerdict).toBe('fail');
+describe('several jobs', () => {
+  const folders = () => readdirSync('report').filter((name) => !name.includes('.'));
+  const last = (names) => names.length - 1;
+
+  test("start the upgrade and each stage's base beside the fresh install, and keep only what counts", async () => {
+    const result = await check({}, { jobs: 4, order: last });
     expect(result.places.map(([, folder]) => folder)).toEqual([
       'report',
       'report/upgrade',
-      'report/upgrade-2',
+      'report/base',
+      'report/base-restart',
     ]);
+    expect([result.verdict, folders()]).toEqual(['pass', ['upgrade']]);
     expect(result.said.join()).toMatch(
-      /because the set-up changes: .*hz.*run 1 of about 2.*run 2 of about 2/,
+      /because the set-up changes: .*hz.*stages: a fresh install, the upgrade from the base; up to 4 runs at once.*running: fresh-install, upgrade, base, base-restart/,
     );
   });
 
-  test('a failed fresh install discards the upgrade', async () => {
-    const result = await check({ 'fresh-install': [outcome({})] }, options);
+  test('make the repeats of a failure side by side, and discard the upgrade after a block', async () => {
+    const result = await check({ 'fresh-install': [outcome(old)] }, { jobs: 8 });
     expect(result).toMatchObject({ blocks: true, upgradeVerdict: 'skipped' });
-    expect(existsSync('report/upgrade')).toBe(false);
+    expect(result.mostAtOnce).toBeGreaterThanOrEqual(4);
+    expect(folders()).toEqual(['base', 'base-2', 'base-3', 'fresh-install-2']);
   });
 
-  test('an early upgrade with another plan does not count', async () => {
-    const result = await check(
-      { upgrade: [outcome(unapplied)] },
-      { ...options, installed: { foundLogin: { user: 'app' } } },
-    );
-    expect(result.upgradeVerdict).toBe('fail');
+  test('make an early upgrade again if the fresh install does not confirm its login', async () => {
+    const installed = { foundLogin: { user: 'app' } };
+    const { plans } = await check({}, { jobs: 2, order: last, installed });
+    const upgrades = plans.filter(({ reportDir }) => basename(reportDir) === 'upgrade');
+    expect(upgrades.map(({ faults }) => faults.toLogin?.foundLogin?.user)).toEqual([
+      'app',
+      undefined,
+    ]);
   });
 
-  test('a stalled upgrade runs again, alone', async () => {
+  test('make a stalled upgrade again, alone', async () => {
     const stalled = outcome({
       id: 'outage-within-budget',
       verdict: 'inconclusive',
       doubt: 'stall',
     });
-    expect((await check({ beside: [stalled] }, options)).kinds).toEqual([
-      'fresh-install',
-      'beside',
-      'upgrade',
+    const result = await check({ upgrade: [stalled, outcome()] }, { jobs: 2 });
+    expect([result.verdict, result.said]).toEqual([
+      'pass',
+      expect.arrayContaining(['upgrade again, alone, because the host stalled']),
     ]);
   });
+
+  test('give the result of one job, whichever run ends first', { timeout: 120_000 }, async () => {
+    const random = seededRandom(169);
+    const below = (count) => Math.floor(random.next() * count);
+    const open = { id: 'app-survives', verdict: 'inconclusive', doubt: 'ambiguous' };
+    const ofInstall = [[], [], [old], [{ id: 'data-kept' }], [old, { id: 'no-ghosts' }], [open]];
+    const ofRollout = [[], [], [{ id: 'counter-continuity' }], [{ id: 'no-ghosts' }], [open]];
+    const three = (make, from) => [1, 2, 3].map(() => make(...from[below(from.length)]));
+    const answerOf = ({ verdict, blocks, reason, comparison, failures, notes, runs }) => ({
+      ...{ verdict, blocks, reason, comparison, failures, notes, folders: folders() },
+      runs: runs.map(({ reportDir }) => reportDir),
+    });
+    const verdicts = new Set();
+    for (let round = 0; round < 14; round++) {
+      const outcomes = {
+        'fresh-install': three(outcome, ofInstall),
+        control: three(outcome, ofInstall),
+        upgrade: three(inRollout, ofRollout),
+        restart: three(inRollout, ofRollout),
+      };
+      const alone = answerOf(await check(outcomes));
+      const options = { jobs: 2 + (round % 7), order: (names) => below(names.length) };
+      const result = await check(outcomes, options);
+      expect(answerOf(result)).toEqual(alone);
+      expect(result.mostAtOnce).toBeLessThanOrEqual(options.jobs);
+      verdicts.add(alone.verdict);
+    }
+    expect([...verdicts]).toEqual(expect.arrayContaining(['pass', 'fail']));
+  });
+});
+
+test('a check that is stopped leaves what it has found, and no pass', async () => {
+  const stop = new AbortController();
+  let before = '';
+  const onRun = (name) => {
+    if (name !== 'upgrade') return;
+    before = headline();
+    stop.abort(new Error('stopped'));
+  };
+  await expect(check({}, { onRun, signal: stop.signal })).rejects.toThrow('stopped');
+  expect(before).toMatch(/Error.*the check has not ended, and still lacks upgrade/);
+  expect(headline()).toMatch(/Error.*the check was stopped before its end/);
+  expect(read('report/summary.md')).toContain('### Fresh install');
+  expect(read('report/index.html')).toContain('<title>ERROR');
 });
 
 describe('the page', () => {

@@ -15,15 +15,15 @@ import {
 
 const { plan } = passed;
 const upgrade = { name: 'upgrade', purpose: '', freshInstall: installed.freshInstall };
-const next: NextRun = ({ freshInstall }) => [{ ...upgrade, freshInstall }, plan];
+const next: NextRun = ({ freshInstall }) => ({ head: { ...upgrade, freshInstall }, plan });
 
 function roundOn(jobs: number) {
   const folder = mkdtempSync(join(tmpdir(), 'rkc-fix-runs-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeMarker(folder);
   const steered = steeredRuns(jobs);
-  const runs = openRuns({ folder, expected: 3 }, { ...calmContext, runner: steered.runner });
-  const round = runs.runAhead({ name: 'round-1', purpose: '' }, plan, jobs > 1 ? next : null);
+  const runs = openRuns({ folder, expected: 3, jobs }, { ...calmContext, runner: steered.runner });
+  const round = runs.round({ name: 'round-1', purpose: '' }, plan, jobs > 1 ? next : null);
   const verdicts = () => runs.trials.map(({ name, report }) => `${name} ${report.verdict}`);
   return {
     ...steered,
@@ -65,7 +65,7 @@ test('the upgrade of an earlier round does not stand for a later patch', async (
   await jobs.end('upgrade');
   await jobs.end('round-1');
   await round;
-  const second = runs.runAhead({ name: 'round-2', purpose: '' }, plan, null);
+  const second = runs.round({ name: 'round-2', purpose: '' }, plan, null);
   await jobs.reachFault('round-2');
   await jobs.end('round-2');
   await second;
@@ -81,7 +81,7 @@ test('an upgrade that another round follows keeps its report under another name'
   await round;
   await Promise.all([runs.run(upgrade, plan), jobs.end('upgrade', failed)]);
   await Promise.all([
-    runs.runAhead({ name: 'round-2', purpose: '' }, plan, next),
+    runs.round({ name: 'round-2', purpose: '' }, plan, next),
     jobs.end('round-2'),
   ]);
   expect(verdicts()).toEqual(['round-1 pass', 'upgrade-of-round-1 fail', 'round-2 pass']);
@@ -122,7 +122,7 @@ test('each run says how far fix is, and a further round raises the total', async
     },
   );
   for (const name of ['before', 'round-1', 'round-2', 'upgrade']) {
-    const start = name.startsWith('round') ? runs.runAhead : runs.run;
+    const start = name.startsWith('round') ? runs.round : runs.run;
     await Promise.all([start({ name, purpose: '' }, plan, next), end(name)]);
   }
   expect(said.join().match(/\d of about \d/g)).toEqual([

@@ -11,6 +11,7 @@ import type { Report } from '../../../src/model/report.ts';
 import type { Finding } from '../../../src/model/verdict/finding.ts';
 import { marker, writeMarker, writeOwnFile } from '../../../src/platform/own-files.ts';
 import type { PlannedUpgrade } from '../../../src/run/upgrade-from-base.ts';
+import { moveAside } from '../../../src/trials/executor.ts';
 import { runUpgrade } from '../../../src/trials/upgrade-runs.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 import { listOf } from '../topology/listed-faults.ts';
@@ -58,8 +59,9 @@ async function decide(outcomes: readonly Outcome[], facts: Partial<PlannedUpgrad
   const options = {
     fresh: passing,
     controlName: 'base-restart',
-    async run({ name }, { faults }) {
+    async run({ name, setsAside }, { faults }) {
       const reportDir = join(root, name);
+      if (setsAside) moveAside(reportDir, setsAside);
       const report = outcomes[runs.length] ?? expect.unreachable('one run too many');
       runs.push(
         `${faultsText(listOf({ ...plan, faults }))}${faults.skipsOwnRestart ? ' alone' : ''}`,

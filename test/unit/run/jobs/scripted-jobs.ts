@@ -18,6 +18,8 @@ export const calmContext = {
 };
 export const installed: Installed = {
   formedByTool: false,
+  environment: reportOf().environment,
+  faultList: reportOf().faultList,
   freshInstall: { kind: 'fresh-install', servers: [], routes: [] },
 };
 

@@ -163,6 +163,16 @@ test('a master that was replaced after a host stall may have lost what it took s
   expect(windows(26.3e6)).toEqual([]);
 });
 
+test('short stalls excuse no loss of a master that nobody marked as down', () => {
+  const takeover = { pod: 'redis-1', node: 'n', fromUs: 30e6, toUs: 31e6, text: 'replaced' };
+  const short = [24e6, 26e6, 28e6].map((fromUs) => ({ fromUs, toUs: fromUs + 0.6e6, share: 1 }));
+  const count = (stalls, more = {}) =>
+    stallWindows({ ...runIndexOf([]), takeovers: [{ ...takeover, ...more }], stalls }).length;
+  const long = [{ fromUs: 27e6, toUs: 29e6, share: 1 }];
+  const unmarked = { isUnmarked: true };
+  expect([count(short), count(short, unmarked), count(long, unmarked)]).toEqual([1, 0, 1]);
+});
+
 describe('an operation is in a window', () => {
   const window = lossWindowAt();
   const inside = (startUs: number, endUs: number, node: string | null = 'n@x', errorUs = 0) =>
