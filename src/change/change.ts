@@ -22,6 +22,8 @@ interface Outcome {
   /** Null only when nothing that a run reads differs from the base. */
   readonly whyRun: string | null;
   readonly from: BaseSetup | Skip;
+  /** What changes, if no run could tell that from the base. */
+  readonly harmless?: string;
   /** Only where a side has `setup.render`. */
   readonly edits?: RenderEdits;
   /** Whether watched files change while the rendering of Redis does not. */

@@ -98,7 +98,9 @@ export async function checkChange(
         block?.reason ??
         (isUntested
           ? whyUntested(unappliedEdits)
-          : scopeOfPass(state, whyRun !== null, hasNewRoutes, running !== null)),
+          : [scopeOfPass(state, whyRun !== null, hasNewRoutes, running !== null), change.harmless]
+              .filter(Boolean)
+              .join('; ')),
       changed: whyRun !== null || isUntested,
       isCompared: change.base !== null,
       ...(assumes && { assumes }),

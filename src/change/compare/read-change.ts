@@ -27,6 +27,7 @@ import { changedRoutes } from './changed-routes.ts';
 import { comparisonObstacle, doubtAbout, doubtOfMove } from './doubts.ts';
 import { drawnSecrets, withSameDraw } from './drawn-secrets.ts';
 import { withoutDrawn } from './drawn-values.ts';
+import { harmlessEdits } from './harmless-edits.ts';
 import { refuseLostFiles } from './lost-files.ts';
 import { withNamedFiles } from './named-files.ts';
 import { changedFiles, editedPrograms, renderEdits } from './render-edits.ts';
@@ -113,11 +114,13 @@ export async function readChange(
     isDeepStrictEqual(head[form], asMap(headAgain)[form]),
   );
   const oldAgain = drawsNothing ? old : await readBase();
-  const differs = (form: 'inputs' | 'effects' | 'rendered' | 'hidden'): boolean =>
-    !isDeepStrictEqual(
+  type Form = 'inputs' | 'effects' | 'rendered' | 'hidden';
+  const sidesIn = (form: Form) =>
+    [
       withoutDrawn(old[form], asMap(oldAgain)[form]),
       withoutDrawn(head[form], asMap(headAgain)[form]),
-    );
+    ] as const;
+  const differs = (form: Form): boolean => !isDeepStrictEqual(...sidesIn(form));
   if (render && 'error' in headAgain) throw headAgain.error;
   const secondOf = (first: Reading, second: typeof oldAgain | typeof headAgain) =>
     (second && 'source' in second ? second : first).source.objects;
@@ -143,18 +146,21 @@ export async function readChange(
       .filter((id) => ![...sourceIds, 'acceptRegression', 'confine'].includes(id))
       .map((id) => planField(id).path),
   };
-  if (!differs('inputs') || !differs('effects')) {
+  // A policy that admits more may be a cure, whose rollout must pass.
+  const harmless = ofBase || !differs('inputs') ? null : harmlessEdits(...sidesIn('effects'));
+  if (harmless || !differs('inputs') || !differs('effects')) {
     // A change that only turns the confinement off would repeat the base's own confined run.
     const confine = old.file?.values.confine !== false || file?.values.confine !== false;
     const was = old.file && { ...old.file.values, confine: old.file.values.confine !== false };
     const whyRun = isDeepStrictEqual(was ?? null, file && { ...file.values, confine })
       ? await doubtAbout(inputs)
       : `the plan ${planPath} ${old.file === null ? 'is new' : 'changes'}`;
-    const why = 'the set-up is the same as in the base';
+    const why = harmless ?? 'the set-up is the same as in the base';
     return {
       ...compared,
       whyRun,
-      isUnfollowed: Boolean(edits?.files.length),
+      ...(harmless && { harmless }),
+      isUnfollowed: !harmless && Boolean(edits?.files.length),
       from: { level: 'notice', why },
     };
   }

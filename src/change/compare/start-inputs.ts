@@ -3,10 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { objectName } from '../../kube/manifest-source.ts';
 import { containersIn } from '../../kube/resolved/containers.ts';
 import { mountsOf } from '../../kube/resolved/mounts.ts';
-import { asMap } from '../../model/json-value.ts';
+import { asMap, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { type Server, serversOf } from '../../source/server/server.ts';
 import { isScript, mountedFiles, withoutComments } from '../../source/server/texts.ts';
+import { exporterOf } from '../../source/server-facts.ts';
 
 type Objects = readonly KubeObject[];
 type Input = readonly [what: string, value: unknown];
@@ -40,9 +41,14 @@ function inputsOf(objects: Objects, known: ReadonlySet<string>): ReadonlyMap<str
   const inputs = workloads.flatMap((workload): Input[] => {
     const of = objectName(workload);
     const own = servers.filter((one) => one.workload === workload);
+    const exporters = own.flatMap((server) => exporterOf(server)?.name ?? []);
+    const starting = containersIn(workload).filter(({ name }) => !exporters.includes(name));
+    const scripts = scriptsOf(objects, own);
     return [
-      ...scriptsOf(objects, own).map(([key, text]): Input => [`the script ${key}`, text]),
-      ...containersIn(workload).flatMap((container): Input[] => {
+      ...scripts
+        .filter(([key]) => !isOnlyForStop(key, workload, scripts, own))
+        .map(([key, text]): Input => [`the script ${key}`, text]),
+      ...starting.flatMap((container): Input[] => {
         const { name, spec } = container;
         // A generated ConfigMap is renamed with each edit, so only the kind of a volume counts.
         const mounts = mountsOf(container).map(({ path, subPath, source, readOnly }) =>
@@ -58,6 +64,29 @@ function inputsOf(objects: Objects, known: ReadonlySet<string>): ReadonlyMap<str
     ];
   });
   return Map.groupBy(inputs, ([what]) => what);
+}
+
+/** Whether a preStop hook names the script, and nothing else in the pod names or runs it. */
+function isOnlyForStop(
+  key: string,
+  workload: KubeObject,
+  scripts: ReturnType<typeof scriptsOf>,
+  servers: readonly Server[],
+): boolean {
+  const specs = containersIn(workload).map(({ spec }) => spec);
+  const names = (value: unknown) => textsIn(value).some((text) => text.includes(key));
+  const elsewhere = [
+    specs.map(({ lifecycle, ...spec }) => [spec, asMap(lifecycle).postStart]),
+    scripts.flatMap(([other, text]) => (other === key ? [] : text)),
+  ];
+  return (
+    names(specs.map(({ lifecycle }) => asMap(lifecycle).preStop)) &&
+    !names(elsewhere) &&
+    servers.every(
+      ({ beforeStart: { isComplete, steps } }) =>
+        isComplete && steps.every(({ origin }) => origin.path.at(-1) !== key),
+    )
+  );
 }
 
 /** The scripts that the pods of these servers mount, by their keys and without comments. */

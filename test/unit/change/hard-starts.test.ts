@@ -49,6 +49,24 @@ describe('the diff', () => {
     expect(changed(from, to)).toEqual([]);
   });
 
+  test.each([
+    ["an exporter's command", 'pod.cjs, exporter]', 'pod.cjs, exporter, --debug]', []],
+    [
+      'a script that only a stop runs',
+      /(handover\.sh: \|[\s\S]*?common\.sh\n)/,
+      '$1    sleep 1\n',
+      [],
+    ],
+    ['one that a start runs too', /common\.sh: \|\n/, '$&    set -u\n', ['the script common.sh']],
+  ])('of %s names what a start can reach', (_, from, to, names) => {
+    const text = readFileSync(
+      join(import.meta.dirname, '../../../manifests/sentinel-handover.yaml'),
+      'utf8',
+    );
+    expect(text).toMatch(from);
+    expect(changedStartInputs(objects(text), objects(text.replace(from, to)))).toEqual(names);
+  });
+
   test('ignores a renamed ConfigMap, and a script that differs in each rendering', () => {
     const renamed = healthy
       .replace('kind: ConfigMap\nmetadata: {name: kv}', 'kind: ConfigMap\nmetadata: {name: kv-2}')
@@ -153,6 +171,16 @@ describe('the check', () => {
       claims: expect.arrayContaining(['all', 'majority']),
       keepGoing: true,
     });
+  });
+
+  test('makes no run for a comment in a script', async () => {
+    const result = await check({}, { edit: ['    self=$POD', '    # Its name.\n$&'] });
+    expect(result).toMatchObject({
+      plans: {},
+      changed: false,
+      reason: 'Redis is unchanged; only comments change',
+    });
+    expect(Object.keys(result.plans)).toEqual([]);
   });
 
   test('adds none for a resource, or if the change may reach the base too', async () => {
