@@ -228,7 +228,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
       base,
       {
         ...jobs,
-        description: 'with --base: 2 runs the fresh install and the upgrade side by side',
+        description: 'with --base: make this many runs side by side',
       },
       verifyFix,
       failOn,
