@@ -563,6 +563,7 @@ export type ChangeResult = {
       readonly kind: "too-few-replicas";
       readonly now: number;
       readonly before: number;
+      readonly lacksNodes?: true | undefined;
     } | {
       readonly kind: "too-few-servers";
     } | {
@@ -591,6 +592,8 @@ export type ChangeResult = {
       };
       readonly slots: string;
       readonly before: number;
+      /** More nodes own slots than before, so too few are left to be their replicas. */
+      readonly lacksNodes?: true | undefined;
     } | {
       readonly kind: "work-stood-still";
       readonly workload: string;
