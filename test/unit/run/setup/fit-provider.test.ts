@@ -111,8 +111,9 @@ describe('the nodes of a plan that names none', () => {
     const [base, head] = [before, after].map((count) => ({ source: { objects: apart(count) } }));
     const nodesOn = async (name: string) => {
       const plan = { ...to, provider: { ...to.provider, name } };
-      const context = { plan, change: { base, head }, runs: { say() {} }, signal };
-      return (await withSameNodes(context as unknown as RunningContext)).plan.provider.nodes;
+      const context = { plan, change: { base, head }, signal };
+      return (await withSameNodes(context as unknown as RunningContext, () => {})).plan.provider
+        .nodes;
     };
     expect([await nodesOn('kind'), await nodesOn('auto')]).toEqual([4, 1]);
   });
