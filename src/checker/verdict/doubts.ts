@@ -34,6 +34,8 @@ function doubtOf(
   if (doubt === 'unobserved' && fault && isPolled(run, id) && !staysBroken) {
     return doubtOfMissing(run, { fromUs: fault.beginUs, toUs: fault.endUs });
   }
+  // A rollout misses the pods behind one that stays stuck.
+  if (doubt === 'stall' && id === 'fault-landed' && staysBroken) return 'ambiguous';
   if (doubt !== undefined) return doubt;
   if (starved) return 'stall';
   // A client that only waited for Redis shares the doubt about Redis's outage.

@@ -1,12 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import { withBystanders } from '../../../../src/checker/structure/bystanders.ts';
 import { onlyProbeKills } from '../../../../src/checker/structure/pod-trouble.ts';
-import { type Repairers, repairersOf } from '../../../../src/checker/structure/stall-rules.ts';
+import {
+  type Repairers,
+  repairersOf,
+  stallEffectOn,
+} from '../../../../src/checker/structure/stall-rules.ts';
 import { judgeStructure } from '../../../../src/checker/structure/structure.ts';
 import type { DeclaredFacts, PodFeature } from '../../../../src/model/event/places.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { Violation } from '../../../../src/model/verdict/violation.ts';
+import { clusterTopology } from '../../../../src/topology/cluster/cluster.ts';
 import { advance, type CheckViolation } from '../../../../src/topology/state.ts';
+import { changed, expected, saying, well } from '../../topology/cluster-world.ts';
 import { podOf, sentinelView, worldOf } from '../../topology/replication-world.ts';
 import { indexedFault } from '../small-index.ts';
 import {
@@ -187,4 +193,26 @@ test.each<[name: string, has: PodFeature[], bystander: string, isSlowStart: bool
   const fault = indexedFault({ before: worldOf(), after: worldOf() });
   expect(withBystanders(run, fault, passedFinding, us(30)).verdict).toBe(bystander);
   expect(onlyProbeKills(run, [stop.pod])).toBe(isSlowStart);
+});
+
+describe('a master of a cluster without a replica', () => {
+  const asMaster = (slots: string[], world = well) =>
+    changed(
+      3,
+      ({ replication }) => ({ replication: { ...replication, role: 'master' } }),
+      saying(3, { flags: ['myself', 'master'], masterId: null, slots }, world),
+    );
+  test.each([
+    ['waits for a node without slots', asMaster([]), true],
+    ['waits for a replaced master', asMaster(['0-5460']), true],
+    [
+      'waits for none if a fourth master has slots',
+      asMaster(['0-99'], saying(0, { slots: ['100-5460'] })),
+      false,
+    ],
+  ])('%s', (_, world, isExcused) => {
+    const all = clusterTopology.violations(world, expected);
+    const lacking = all.filter(({ violation }) => violation.kind === 'too-few-replicas');
+    expect(lacking.map((one) => stallEffectOn(one, all).delaysCure)).toEqual([isExcused]);
+  });
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { takeovers } from '../../../../../src/checker/availability/takeovers.ts';
 import type { FaultTarget } from '../../../../../src/model/fault.ts';
 import { sentinelTopology } from '../../../../../src/topology/replication/replication.ts';
-import { serverView } from '../../../topology/replication-world.ts';
+import { sentinelView, serverView } from '../../../topology/replication-world.ts';
 import { masterAt, seenAt, sentinelFault } from './sentinel-index.ts';
 
 /** Goal: which demotions of redis-0 no fault explains. The load begins at 5 s. */
@@ -44,4 +44,19 @@ test('a master that says so before its successor does is not replaced by its own
   expect(takeovers({ events, faults: [], topology: sentinelTopology, load })).toMatchObject([
     { fromUs: 90e6 },
   ]);
+});
+
+test.each([
+  ['without Sentinels', [], undefined],
+  ['that no Sentinel had marked as down', [['master']], true],
+  ['that a Sentinel had marked as down', [['master'], ['master', 's_down']], undefined],
+])('tells the takeover of a master %s', (_, seen, isUnmarked) => {
+  const events = [
+    seenAt(0, serverView(0, null)),
+    ...seen.map((flags, at) => seenAt(18_000 + at, sentinelView(1, 0, { flags }))),
+    seenAt(20_000, serverView(0, 1)),
+  ];
+  const load = { fromUs: 5e6, toUs: 200e6 };
+  const [found] = takeovers({ events, faults: [], topology: sentinelTopology, load });
+  expect([found.pod, found.isUnmarked]).toEqual(['redis-0', isUnmarked]);
 });
