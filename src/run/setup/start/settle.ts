@@ -4,7 +4,7 @@ import { formedWithinMs } from '../../../expectations/green-within.ts';
 import { steadyMs } from '../../../expectations/observation-windows.ts';
 import { readySinceUs } from '../../../expectations/ready-since.ts';
 import { startAllowance } from '../../../expectations/start-allowance.ts';
-import { unsettledSymptoms } from '../../../expectations/start-symptoms.ts';
+import { crashSymptom, unsettledSymptoms } from '../../../expectations/start-symptoms.ts';
 import { formatMs } from '../../../model/duration.ts';
 import { DeadlineError } from '../../../model/errors.ts';
 import type { Violation } from '../../../model/verdict/violation.ts';
@@ -97,6 +97,11 @@ export async function awaitSettled(context: TopologyContext): Promise<Expectatio
  */
 export async function awaitSteadyPods(context: TopologyContext, timeoutMs = 60_000): Promise<void> {
   const { recorder } = context;
+  const containers = () =>
+    podsOf(recorder.world, 'redis').flatMap(({ uid, containers }) =>
+      containers.map((one) => [`${uid}/${one.name}`, one] as const),
+    );
+  const before = new Map(containers());
   await waitExcludingStalls(
     context,
     { what: 'all Redis pods ready for 10 s without a restart', timeoutMs, everyMs: 50 },
@@ -109,7 +114,11 @@ export async function awaitSteadyPods(context: TopologyContext, timeoutMs = 60_0
     },
   ).catch((error: unknown) => {
     if (!(error instanceof DeadlineError)) throw error;
-    throw new SetupBroken(error.message, { cause: error });
+    // The deadline may fall between two restarts, when no pod shows a symptom.
+    const [, looping] =
+      containers().find(([key, { restarts }]) => restarts > (before.get(key)?.restarts ?? 0)) ?? [];
+    const symptoms = looping?.lastExit ? [crashSymptom({ ...looping, reason: null })] : [];
+    throw new SetupBroken(error.message, { cause: error, symptoms });
   });
 }
 

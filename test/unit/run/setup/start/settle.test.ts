@@ -3,7 +3,7 @@ import type { EventBody } from '../../../../../src/model/event.ts';
 import type { Clock } from '../../../../../src/platform/clock.ts';
 import type { NdjsonWriter } from '../../../../../src/platform/ndjson/writer.ts';
 import type { TopologyContext } from '../../../../../src/run/context.ts';
-import { awaitHealthy } from '../../../../../src/run/setup/start/settle.ts';
+import { awaitHealthy, awaitSteadyPods } from '../../../../../src/run/setup/start/settle.ts';
 import { openRecorder } from '../../../../../src/run/watch/recorder.ts';
 import { clusterTopology } from '../../../../../src/topology/cluster/cluster.ts';
 import { expectationOf } from '../../../../../src/topology/cluster/expectation.ts';
@@ -154,4 +154,42 @@ test('announces a relapse in the stability window once, as a risk', async () => 
 
 test('announces nothing while the set-up stays healthy', async () => {
   expect(await alertsInWindow(() => false)).toEqual([]);
+});
+
+test.each([
+  ['restart during the wait name their exit', 1, [{ kind: 'crash-loop', how: 'ended' }]],
+  ['only become unready name none', 0, []],
+])('pods that are never steady and %s', async (_, growth, symptoms) => {
+  let [nowUs, turn] = [0, 0];
+  const flap = () => {
+    const pod = podState(0, ipOf(0));
+    const lastExit = { reason: 'Completed', exitCode: 0 };
+    const containers = pod.containers.map((one) => ({
+      ...one,
+      restarts: 2 + growth * turn,
+      lastExit,
+    }));
+    for (const ready of [false, true])
+      recorder.record({
+        kind: 'pod',
+        part: 'redis',
+        pod: { ...pod, ready, containers },
+        turn: ++turn,
+      });
+  };
+  const sleep = async (ms) => {
+    nowUs += ms * 1000;
+    if (nowUs > turn * 1e6) flap();
+  };
+  const clock = { nowUs: () => nowUs, wallMs: () => nowUs / 1000, sleep };
+  const recorder = openRecorder(clock, 0, { write: () => {} } as unknown as NdjsonWriter);
+  flap();
+  const context = {
+    recorder,
+    clock,
+    signal: new AbortController().signal,
+    progress: { status() {} },
+  };
+  const error = await awaitSteadyPods(context, 20_000).catch((thrown) => thrown);
+  expect([error.name, error.symptoms]).toEqual(['SetupBroken', symptoms]);
 });
