@@ -101,11 +101,15 @@ export async function readSource(
   return { ...source, read, steps };
 }
 
-/** Applies the rules; with a `base`, also those that compare the set-up with it. */
+/**
+ * Applies the rules; with a `base`, also those that compare the set-up with it.
+ * @param isShown whether a finding's fix is worth writing for the user's files, which is slow
+ */
 export async function lintSource(
   { planPath, file, flags, plan, where, read }: LintSource,
   base: LintSource | null,
   signal: AbortSignal,
+  isShown?: (finding: LintFinding) => boolean,
 ): Promise<LintResult> {
   const { setup } = plan;
   const { remarks, leftOut = [] } = read;
@@ -134,7 +138,7 @@ export async function lintSource(
       previousSelector: base.plan.setup.selector,
     }),
   };
-  const linted = await lintWithFixes({ ...read, objects }, context, files);
+  const linted = await lintWithFixes({ ...read, objects }, context, files, isShown);
   const commandFor = confirmWriter(input, plan, objects);
   const withCommand = (finding: LintFinding) => {
     if (isOfRelease(finding)) return finding;

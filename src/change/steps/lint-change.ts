@@ -43,8 +43,10 @@ export async function lintChange(
     state.skipped('comparison with the base', change.from.why, change.from.level);
   const unselected = old ? unselectedChanges(head.source, old.source, plan.setup.selector) : [];
   for (const line of unselected) state.notTested(line);
+  // Without a run, only what the change breaks in the workloads that are left out counts.
+  const counts = (one: LintFinding) => whyRun !== null || (one.isNew ?? isHarm(one));
   const whole = old
-    ? await lintSource(head.forLint, old.forLint, signal)
+    ? await lintSource(head.forLint, old.forLint, signal, counts)
     : await lintSource(head.forLint, null, signal).catch(skipped);
   if (whole === null) return null;
   const result = old ? withoutExpired(withPlanEntries(whole, head), head, old, state) : whole;
@@ -53,16 +55,13 @@ export async function lintChange(
   const alsoSaidBy: Readonly<Record<string, readonly string[]>> = saidBy;
   for (const { id } of ofBase)
     for (const same of [id, ...(alsoSaidBy[id] ?? [])]) state.warningsOfBase.add(same);
-  const findings = result.findings
-    // Without a run, only what the change breaks in the workloads that are left out counts.
-    .filter((one) => whyRun !== null || (one.isNew ?? isHarm(one)))
-    .map((one) => ({
-      ...one,
-      blocks: isHarm(one) || failsOn(failOn, { ...result, findings: [one] }),
-      isInBase: isOfClient(one)
-        ? one.isNew === false
-        : ofBase.some(({ id, severity }) => id === one.id && severity === one.severity),
-    }));
+  const findings = result.findings.filter(counts).map((one) => ({
+    ...one,
+    blocks: isHarm(one) || failsOn(failOn, { ...result, findings: [one] }),
+    isInBase: isOfClient(one)
+      ? one.isNew === false
+      : ofBase.some(({ id, severity }) => id === one.id && severity === one.severity),
+  }));
   const remaining = [...result.findings, ...result.suppressed].map(({ id }) => id);
   for (const { id, severity } of ofBase)
     if (severity === 'error' && !remaining.includes(id)) state.curedFacts.add(id);
