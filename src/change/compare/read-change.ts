@@ -16,6 +16,7 @@ import { forEmbedded } from '../../provider/embedded/adapt-images.ts';
 import { imagesWithoutStandIn } from '../../provider/embedded/image-scripts.ts';
 import { planFrom, readPlan } from '../../source/plan-from.ts';
 import { RenderingError, scriptsOf } from '../../source/render/command.ts';
+import { allObjects } from '../../source/select/left-out.ts';
 import { selectRedis } from '../../source/select/select-redis.ts';
 import type { Where } from '../../source/source.ts';
 import { whereOf } from '../../source/target/where.ts';
@@ -147,7 +148,10 @@ export async function readChange(
       .map((id) => planField(id).path),
   };
   // A policy that admits more may be a cure, whose rollout must pass.
-  const harmless = ofBase || !differs('inputs') ? null : harmlessEdits(...sidesIn('effects'));
+  const harmless =
+    ofBase || !differs('inputs')
+      ? null
+      : harmlessEdits(...sidesIn('effects'), allObjects(head.source));
   if (harmless || !differs('inputs') || !differs('effects')) {
     // A change that only turns the confinement off would repeat the base's own confined run.
     const confine = old.file?.values.confine !== false || file?.values.confine !== false;

@@ -26,7 +26,9 @@ export function reviewed(
 ): Report {
   if (verdict === report.verdict && waived.length + accepted.length === 0) return report;
   if (accepted.length > 0)
-    state.notTested(`${idsOf(accepted)}, which stayed undecided and which this change waives`);
+    state.notTested(
+      `${idsOf(accepted)} in the ${stage.replace('-', ' ')}, which stayed undecided and which this change waives`,
+    );
   for (const { id, headline } of waived)
     state.warn('waived', `${id}: ${headline ?? checkTraits[id].failure}`);
   if (waived.some(({ cause }) => cause?.id === 'change-refused')) {

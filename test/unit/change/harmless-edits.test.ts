@@ -9,13 +9,19 @@ const files = (data, name = 'kv') => ({
   metadata: { name },
   data,
 });
-const pods = (annotations, volume = 'kv') => ({
-  apiVersion: 'apps/v1',
-  kind: 'StatefulSet',
-  spec: {
-    template: { metadata: { annotations }, spec: { volumes: [{ configMap: { name: volume } }] } },
-  },
-});
+const server = { name: 'kv', image: 'redis:8', command: ['redis-server', '/c/redis.conf'] };
+function pods(annotations = {}, volume = 'kv', container = {}, kind = 'StatefulSet') {
+  const containers = [{ ...server, volumeMounts: [{ name: 'c', mountPath: '/c' }], ...container }];
+  const spec = { containers, volumes: [{ name: 'c', configMap: { name: volume } }] };
+  const template = { metadata: { annotations }, spec };
+  return {
+    apiVersion: 'apps/v1',
+    kind,
+    metadata: { name: kind.toLowerCase() },
+    spec: { template },
+  };
+}
+const between = (old, now) => harmlessEdits(old, now, now);
 
 // biome-ignore format: one case in each line
 test.each([
@@ -31,27 +37,39 @@ test.each([
   ['a line in an ACL file', 'users.acl', 'user app on', '# New.\nuser app on', false],
   ['a line in another language', 'job.lua', 'if x then return\n#a end', 'if x then return\n#b end', false],
 ])('%s', (_, key, old, now, isHarmless) => {
-  expect(harmlessEdits([files({ [key]: old })], [files({ [key]: now })])).toBe(
+  expect(between([files({ [key]: old }), pods()], [files({ [key]: now }), pods()])).toBe(
     isHarmless ? 'only comments change' : null,
   );
 });
 
 const [plain, commented] = ['dir /d', '# Why.\ndir /d'].map((text) => ({ 'redis.conf': text }));
 
-test('a comment counts where a script may turn it into a line', () => {
-  const script = { 'start.sh': "sed -i 's/^# port/port/' redis.conf" };
-  const sides = [plain, commented].map((data) => [files({ ...data, ...script })]);
-  expect(harmlessEdits(...sides)).toBeNull();
+// biome-ignore format: one case in each line
+test.each([
+  ['a start script', { command: ['sh', '-c', 'cp /c/* /d; grep -q dir /d/r.conf; redis-server /d/r.conf'] }],
+  ['a probe', { readinessProbe: { exec: { command: ['grep', 'port', '/c/redis.conf'] } } }],
+  ['another program', { image: 'node:26', command: ['node', 'app.js'] }],
+])('a comment in a configuration counts where %s may read it', (_, container) => {
+  const [old, now] = [plain, commented].map((data) => [files(data), pods({}, 'kv', container)]);
+  expect(between(old, now)).toBeNull();
+});
+
+test('a generated name counts in a Job, whose pods cannot change', () => {
+  const side = (text, hash) => [
+    files({ 'a.sh': text }, `kv-${hash}`),
+    pods({}, `kv-${hash}`, {}, 'Job'),
+  ];
+  expect(between(side('true', 'b2c4d5f6g7'), side('# Why.\ntrue', 'h8k9m2t4b5'))).toBeNull();
 });
 
 test('a checksum or a generated name restarts pods, and is harmless only beside a comment', () => {
   const summed = (data, digit) => [files(data), pods({ sum: digit.repeat(64) })];
   const named = (data, hash) => [files(data, `kv-${hash}`), pods({}, `kv-${hash}`)];
   const restarts = 'only comments change, but deploying that restarts pods';
-  expect(harmlessEdits(summed(plain, 'a'), summed(commented, 'b'))).toBe(restarts);
-  expect(harmlessEdits(named(plain, 'b2c4d5f6g7'), named(commented, 'h8k9m2t4b5'))).toBe(restarts);
-  expect(harmlessEdits(summed(plain, 'a'), summed(plain, 'b'))).toBeNull();
-  expect(harmlessEdits(summed(plain, 'a'), [files(commented), pods({ sum: 'on' })])).toBeNull();
+  expect(between(summed(plain, 'a'), summed(commented, 'b'))).toBe(restarts);
+  expect(between(named(plain, 'b2c4d5f6g7'), named(commented, 'h8k9m2t4b5'))).toBe(restarts);
+  expect(between(summed(plain, 'a'), summed(plain, 'b'))).toBeNull();
+  expect(between(summed(plain, 'a'), [files(commented), pods({ sum: 'on' })])).toBeNull();
 });
 
 describe('a NetworkPolicy', () => {
@@ -77,7 +95,7 @@ describe('a NetworkPolicy', () => {
     ['a further type', { ...web, policyTypes: ['Ingress'] }, { ...web, policyTypes: ['Ingress', 'Egress'] }, false],
     ['another selector', web, { ...web, podSelector: { matchLabels: { app: 'kv' } } }, false],
   ])('with %s', (_, old, now, isHarmless) => {
-    expect(harmlessEdits(policy(old), policy(now))).toBe(
+    expect(between(policy(old), policy(now))).toBe(
       isHarmless ? 'only a NetworkPolicy admits more' : null,
     );
   });
