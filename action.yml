@@ -247,7 +247,7 @@ inputs:
     description: 'with suite, run only the most telling faults that fit into this time, such as 10m'
     required: false
   jobs:
-    description: 'with suite or base, make this many runs side by side; by default, what the machine carries on embedded, and otherwise 1'
+    description: 'with suite or base, make this many runs side by side; by default, as many as the runner carries'
     required: false
   only:
     description: 'with suite, run only these rows of its table, such as held-delete,partition'

@@ -117,7 +117,7 @@ export const actionInputs: readonly ActionInput[] = [
   ),
   own(
     'jobs',
-    'with suite or base, make this many runs side by side; by default, what the machine carries on embedded, and otherwise 1',
+    'with suite or base, make this many runs side by side; by default, as many as the runner carries',
   ),
   own('only', 'with suite, run only these rows of its table, such as held-delete,partition'),
   own(

@@ -172,7 +172,7 @@ const initSources = planFlags
 const jobs: FlagSpec = {
   ...own('jobs', 'run this many rows side by side'),
   placeholder: 'N',
-  defaultText: 'on embedded, as many as CPU and memory allow; otherwise 1',
+  defaultText: 'as many as CPU and memory allow',
 };
 const suiteFlags: readonly FlagSpec[] = [
   {

@@ -2,6 +2,7 @@ import type { Span } from '../model/duration.ts';
 import type { GeneratorEvent, HostEvent } from '../model/event/harness.ts';
 import type { PollCoverageEvent } from '../model/event/servers.ts';
 import type { RunEvent } from '../model/event.ts';
+import type { AssertPlan } from '../model/plan.ts';
 import { type Tilt, tilts } from './tilt.ts';
 
 /**
@@ -45,9 +46,9 @@ const sampleUs = 1_000_000;
 /**
  * What a stall held up. `processes`: anything on the machine. `votes`: also the Sentinels' votes,
  * for the half minute of TILT that follows a stall. TILT delays a failover, but it starts none and
- * slows no server.
+ * slows no server. `set-up`: as `votes`, without what held up only our own process.
  */
-export type StallScope = 'processes' | 'votes';
+export type StallScope = 'processes' | 'votes' | 'set-up';
 
 /** The stalls of a run whose origin is the host; ascending and without overlap. */
 export function hostStalls(
@@ -58,9 +59,38 @@ export function hostStalls(
   if (scope === 'processes') return stalls;
   const hostCaused = classifyTilts(events, stalls).filter(({ origin }) => origin === 'host');
   return mergeStalls([
-    ...stalls,
+    ...(scope === 'set-up' ? measuredStalls(withoutOwnDelays(events)) : stalls),
     ...hostCaused.map(({ fromUs, toUs }) => ({ fromUs, toUs, share: 1 })),
   ]);
+}
+
+/**
+ * The observer runs beside the servers. In a second in which it was on time, its wait for a CPU stands
+ * for theirs, and our own process's delays do not.
+ */
+function withoutOwnDelays(events: readonly RunEvent[]): readonly RunEvent[] {
+  const reports = events.filter((one) => one.kind === 'looks' && one.runDelay != null);
+  const isOnTime = (atUs: number, before = Number.NEGATIVE_INFINITY): boolean =>
+    atUs - before <= sampleUs + maxLagMs * 1000;
+  const onTime = mergeStalls(
+    spans(reports, ({ atUs }, at) => Number(isOnTime(atUs, reports[at - 1]?.atUs))),
+  );
+  const lastUs = new Map<string, number>();
+  return events.map((event) => {
+    if (event.kind !== 'host' && (event.kind !== 'generator' || event.generator !== undefined))
+      return event;
+    const sinceUs = lastUs.get(event.kind) ?? event.atUs - sampleUs;
+    lastUs.set(event.kind, event.atUs);
+    if (!onTime.some(({ fromUs, toUs }) => fromUs <= sinceUs && event.atUs <= toUs)) return event;
+    return event.kind === 'host'
+      ? { ...event, loopLagMs: 0, runDelay: 0 }
+      : { ...event, maxLagUs: 0 };
+  });
+}
+
+/** What moves a recovery's deadline. The plan's own may have no time to spare, so every stall does. */
+export function scopeOfDeadline({ greenWithinMs }: Pick<AssertPlan, 'greenWithinMs'>): StallScope {
+  return greenWithinMs == null ? 'set-up' : 'votes';
 }
 
 /** The TILT periods of one origin. */

@@ -1,6 +1,6 @@
 import { asList, asMap, asText, type JsonMap } from '../model/json-value.ts';
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import type { LivenessCount } from '../model/kube/pod.ts';
+import type { ProbeCount } from '../model/kube/pod.ts';
 import { isAtLeast } from '../model/kube/version.ts';
 import { graceSecondsOf } from '../model/kube/workload.ts';
 
@@ -24,7 +24,7 @@ export interface PendingProbe {
 }
 
 /** What the readings of a probe's counters have shown. The times are Unix ms. */
-export interface ProbeTally extends Pick<LivenessCount, 'passed' | 'other'> {
+export interface ProbeTally extends Pick<ProbeCount, 'passed' | 'other'> {
   readonly askedMs: number;
   /** The probe's latest attempt passed, and ended after this time; null if unknown. */
   readonly passedAfterMs: number | null;
@@ -33,7 +33,7 @@ export interface ProbeTally extends Pick<LivenessCount, 'passed' | 'other'> {
 /** Counters do not tell the order of two attempts, so only a reading with nothing but passes proves one. */
 export function updateTally(
   before: ProbeTally | undefined,
-  { passed, other }: LivenessCount,
+  { passed, other }: ProbeCount,
   askedMs: number,
 ): ProbeTally {
   const now = { passed, other, askedMs };

@@ -1,5 +1,5 @@
 import type { KubeObject } from '../model/kube/kube-object.ts';
-import { notTestedPrefix } from '../model/report.ts';
+import { gapRemark, type Remark } from '../model/remark.ts';
 
 /** `init --snapshot` lists here, on one workload, the containers that it left out. */
 export const leftOutContainersAnnotation = 'redis-k8s-chaos/left-out-containers';
@@ -17,11 +17,9 @@ export function uncheckedChanges(objects: readonly KubeObject[]): readonly strin
 export const howToCheckChanges = `restore what Redis needs of that with test values, then remove the annotation ${uncheckedChangesAnnotation}`;
 
 /** Production has those containers, so each result names them. */
-export function snapshotRemarks(objects: readonly KubeObject[]): readonly string[] {
+export function snapshotRemarks(objects: readonly KubeObject[]): readonly Remark[] {
   return objects.flatMap(({ metadata }) => {
     const names = metadata.annotations?.[leftOutContainersAnnotation];
-    return names === undefined
-      ? []
-      : `${notTestedPrefix}containers that the snapshot lacks: ${names}`;
+    return names === undefined ? [] : gapRemark(`containers that the snapshot lacks: ${names}`);
   });
 }

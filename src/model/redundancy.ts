@@ -41,6 +41,15 @@ export function expectsElection({ replicas, elector }: Redundancy): boolean | nu
   return replicas === 'yes' && elector !== 'unknown' ? true : null;
 }
 
+/** Whether running servers have a replica, and Sentinels or a cluster to elect it. */
+export function hasElectableReplica(
+  servers: readonly { readonly role: string }[],
+  topology: string,
+): boolean {
+  const replicas = servers.some(({ role }) => role === 'replica') ? 'yes' : 'no';
+  return expectsElection({ replicas, elector: electorOf(topology) }) === true;
+}
+
 /** Whether a replica can take over, by an election or otherwise; null when that is not known. */
 export function canFailOver(redundancy: Redundancy): boolean | null {
   return redundancy.replicas === 'no' ? false : expectsElection(redundancy) || null;

@@ -54,9 +54,6 @@ export function replacementText({ image, original, reason }: ReplacedImage): str
 /** Begins a line of `environment.fidelity` that the short result shows too. */
 export const notTestedPrefix = 'not tested: ';
 
-/** Ends such a line about a workload that the user chose to leave out. */
-export const excludedSuffix = ', which setup.exclude or --exclude leaves out';
-
 /** Begins a line of `environment.fidelity` that says which version ran in place of an image. */
 export const standInPrefix = 'stand-in: ';
 

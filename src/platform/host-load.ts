@@ -19,7 +19,8 @@ interface HostLoad {
   readonly runDelay: number | null;
 }
 
-const tickMs = 10;
+/** Each tick wakes the process. A delay may seem shorter by up to this much. */
+const tickMs = 25;
 
 /** Each sample describes the time since the previous one. */
 export function openHostLoad(): { sample(): HostLoad; close(): void } {

@@ -1,4 +1,4 @@
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { hash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { sendText } from './http.ts';
 
@@ -11,7 +11,7 @@ export function tokenHeader(token: string): { readonly authorization: string } {
 export function tokenCheck(token: string | undefined): (request: IncomingMessage) => boolean {
   if (!token) return () => false;
   // Digests have one length, which a comparison in constant time needs.
-  const digest = (text: string) => createHash('sha256').update(text).digest();
+  const digest = (text: string) => hash('sha256', text, 'buffer');
   const expected = digest(tokenHeader(token).authorization);
   return ({ headers }) => timingSafeEqual(digest(headers.authorization ?? ''), expected);
 }

@@ -1,6 +1,6 @@
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { LogReader } from '../model/kube/log-read.ts';
-import type { LivenessCount } from '../model/kube/pod.ts';
+import type { ProbeCount } from '../model/kube/pod.ts';
 import type { ProviderName } from '../model/plan.ts';
 import type { ProviderTraits } from '../model/provider-traits.ts';
 import type { PullRefusal, ReplacedImage } from '../model/report.ts';
@@ -82,6 +82,8 @@ export interface ProviderEnvironment {
    * Ignored fields, images replaced by local programs, and other differences from a real cluster.
    */
   readonly fidelity: readonly string[];
+  /** The differences that leave a part of the set-up untested. */
+  readonly gaps?: readonly string[];
   /** Which requests were lowered, in one line. */
   readonly loweredRequests?: string;
   readonly replacedImages?: readonly ReplacedImage[];
@@ -330,8 +332,10 @@ export interface Provider extends LogReader {
     labels: Readonly<Record<string, string>>,
     signal: AbortSignal,
   ): Promise<void>;
-  /** The counters of our namespace's liveness probes on a node; left out where no Event is dropped. */
-  livenessCounts?(node: string, signal: AbortSignal): Promise<readonly LivenessCount[]>;
+  /** The counters of our namespace's probes on a node; left out where no Event is dropped. */
+  probeCounts?(node: string, signal: AbortSignal): Promise<readonly ProbeCount[]>;
+  /** Has the kubelet update the pod's mounted files now. Left out where it does, or is not ours. */
+  refreshPod?(pod: string, signal: AbortSignal): Promise<void>;
   /** The latest lines of the kubelet's own log on a node; left out without access to nodes. */
   kubeletLog?(node: string, signal: AbortSignal): Promise<string>;
   /**

@@ -2,6 +2,7 @@ import { assignments } from '../kube/helm/chart-values.ts';
 import { undefinedFieldWarnings } from '../kube/undefined-fields.ts';
 import { type Attempt, stopAtFirst, withAllObstacles } from '../model/obstacles.ts';
 import type { Plan, ProviderName } from '../model/plan.ts';
+import { remarkTexts } from '../model/remark.ts';
 import { redactionMark } from '../model/text/hidden-values.ts';
 import { singleValues } from '../redact/chart-secrets.ts';
 import { checkOneSetup } from '../source/parts/declared-setups.ts';
@@ -86,7 +87,7 @@ export async function checkStart(
   const servers = serversIn(objects);
   const warnings = [
     ...unsupportedRemarks(objects, servers),
-    ...untestedFamilies(plan, bothSides(plan, setup).flat()),
+    ...remarkTexts(untestedFamilies(plan, bothSides(plan, setup).flat())),
     ...((await attempt(() => checkOneSetup(plan, setup))) ?? []),
     ...hiddenValueWarnings(plan),
     ...undefinedKindWarnings(plan, objects),

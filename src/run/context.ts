@@ -94,6 +94,8 @@ interface RunState {
    * begins or the audit ends, so several waits draw on this. It is 0 for one that did not recover.
    */
   extensionLeftMs: number;
+  /** Whether the wait for the latest fault's recovery has ended without one. */
+  isUnrecovered?: boolean;
   /** The thread that judges the evidence so far, while it works. */
   judge?: AnsweringThread<RunEvent, Question>;
   /** Records a fresh list of the pods, or gives up after a few seconds. Set by their watch. */

@@ -108,7 +108,7 @@ async function launchOnce(plan: Plan, options: LaunchOptions): Promise<LaunchRes
   });
   progress.end();
   // `fix` makes its own first run with these options.
-  const isPlain = lintSettings && !(read || options.freshInstall || options.newImages);
+  const isPlain = lintSettings && !(read || plan.faults.fromBase || options.newImages);
   if (inputs && isPlain && result.failure === null && result.report.verdict === 'fail')
     saveFailedRun(stateDir, result.reportDir, { inputs, reported });
   return { ...result, reported };

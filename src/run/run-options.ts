@@ -59,14 +59,20 @@ interface Invocation {
   readonly judge?: readonly [command: 'run' | 'fix', base: string];
 }
 
-/** What a run has learnt by its first fault, and other runs of the same set-up can use. */
-export interface Installed extends Pick<SetupPlan, 'foundLogin'> {
+/** What other runs of a set-up depend on. */
+export interface Assumed extends Pick<SetupPlan, 'foundLogin'> {
+  readonly provider: ProviderName;
+  /** Whether Sentinels or a cluster would elect a replica. */
+  readonly elects: boolean;
+  /** The run may still add the forced election. */
+  readonly faultList: FaultList;
+}
+
+/** What a run has learnt by its first fault. */
+export interface Installed extends Assumed {
   /** Whether this tool had to form the cluster. */
   readonly formedByTool: boolean;
   readonly freshInstall: FreshInstallEvent;
-  readonly environment: Pick<Report['environment'], 'provider' | 'topology'>;
-  /** The run may still add the forced election. */
-  readonly faultList: FaultList;
 }
 
 export interface ProviderContext extends ProviderOptions {

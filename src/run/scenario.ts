@@ -313,6 +313,7 @@ async function failover(
     await throwIfInfrastructureFailed(context);
     await Promise.all([clients.afterFault(healed), applications.afterFault(healed)]);
   }
+  context.state.isUnrecovered = !recovered;
   await record('after', numbers);
   await logs.recordTrouble(recovered);
   await verify(faultId, recovered);

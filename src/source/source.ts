@@ -159,9 +159,7 @@ async function usersObjects(
     const ofFiles = [...beside, ...(files.laterHooks ?? [])];
     const ofChart = chart ? [...chart.objects, ...chart.laterHooks] : [];
     const [applied, ofHelm] = chart?.isLive ? [ofFiles, ofChart] : [[...ofFiles, ...ofChart], []];
-    for (const text of untestedHookRemarks(applied, ofHelm)) {
-      remarks.push({ kind: 'untested-hook', text });
-    }
+    remarks.push(...untestedHookRemarks(applied, ofHelm));
   }
   return {
     ...selection,

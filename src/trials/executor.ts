@@ -9,6 +9,7 @@ import type { Runner, Task } from '../run/jobs/runner.ts';
 import { needsSecondRun } from '../run/jobs/second-run.ts';
 import type { Launch } from '../run/launch.ts';
 import type { Installed } from '../run/run-options.ts';
+import { addFreshInstall } from '../run/stages/add-fresh-install.ts';
 import { readEvents } from '../stored/stored-evidence.ts';
 import { type Deployment, type Judgement, planned, type Wanted } from './planner.ts';
 import type { RunHead, Trial } from './trial.ts';
@@ -47,7 +48,8 @@ interface Wish extends Deployment {
 interface Ended {
   readonly name: string;
   reportDir: string;
-  readonly outcome: Repeated | { readonly error: unknown };
+  outcome: Repeated | { readonly error: unknown };
+  knowsFreshInstall: boolean;
   /** A stall has left it undecided, and it has not run again yet. */
   readonly isOpen: boolean;
   servers?: readonly ServerSettings[];
@@ -66,7 +68,9 @@ export function openExecutor(place: Workplace): Executor {
 
   function wishOf(deployment: Deployment): Wish {
     const task = place.taskOf(deployment);
-    return { ...deployment, task, key: canonicalJson(task) };
+    // An upgrade can be compared with the fresh install afterwards.
+    const { freshInstall: _, ...made } = task;
+    return { ...deployment, task, key: canonicalJson(made) };
   }
 
   function trialOf(one: Ended): Trial {
@@ -75,6 +79,16 @@ export function openExecutor(place: Workplace): Executor {
     const { report, failure, reported } = outcome;
     one.servers ??= failure instanceof WriteError ? [] : installedServers(reportDir);
     return { name, reportDir, report, failure, reported, servers: one.servers };
+  }
+
+  /** Lets an upgrade that began before the fresh install had ended know that install. */
+  async function compare(one: Ended, { freshInstall, invocation }: Task): Promise<void> {
+    const { outcome, reportDir } = one;
+    if (!freshInstall || one.knowsFreshInstall || 'error' in outcome) return;
+    one.knowsFreshInstall = true;
+    if (outcome.failure !== null || outcome.report.verdict === 'error') return;
+    const report = await addFreshInstall(reportDir, outcome.report, { freshInstall, invocation });
+    one.outcome = { ...outcome, report };
   }
 
   function start(wish: Wish, own: Partial<Task>, isAlone: boolean): Promise<void> {
@@ -105,7 +119,8 @@ export function openExecutor(place: Workplace): Executor {
         if (signal.aborted) return;
         if (stop.signal.aborted) return head.isMain ? undefined : discardRun(reportDir);
         const isOpen = !isSecond && !('error' in outcome) && needsSecondRun(outcome);
-        ended.set(key, { name: head.name, reportDir, outcome, isOpen });
+        const knowsFreshInstall = task.freshInstall !== undefined;
+        ended.set(key, { name: head.name, reportDir, outcome, isOpen, knowsFreshInstall });
         if (!isOpen && !('error' in outcome)) say(`${task.title}: ${outcome.report.verdict}`);
       });
     running.set(key, { ...wish, stop, done });
@@ -165,9 +180,12 @@ export function openExecutor(place: Workplace): Executor {
       installed ??= learnt;
       news.resolve();
     };
-    const find = (deployment: Deployment): Trial | null => {
-      const one = ended.get(wishOf(deployment).key);
-      if (!one || one.isOpen) return null;
+    const find = async (deployment: Deployment): Promise<Trial | null> => {
+      const { key, task } = wishOf(deployment);
+      const one = ended.get(key);
+      if (!one) return null;
+      await compare(one, task);
+      if (one.isOpen) return null;
       used.add(one);
       return trialOf(one);
     };

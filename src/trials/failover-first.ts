@@ -4,12 +4,11 @@ import type { FreshInstallEvent } from '../model/event/settings.ts';
 import { defaultFault } from '../model/fault.ts';
 import { faultId, firstAttemptOf } from '../model/fault-step.ts';
 import type { Plan } from '../model/plan.ts';
-import { electorOf, expectsElection } from '../model/redundancy.ts';
+import { electorOf, hasElectableReplica } from '../model/redundancy.ts';
 import type { Report } from '../model/report.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import { mayReturnEarly } from '../report/text/return-text.ts';
-import type { Installed } from '../run/run-options.ts';
 import { withFailoverFirst } from '../run/suite/choice.ts';
 import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 import { rolloutStep, type StepOf } from './failures.ts';
@@ -19,13 +18,8 @@ export function hasManagedFailover({ environment }: Report): boolean {
   return ['sentinel', 'cluster'].includes(electorOf(environment.topology));
 }
 
-/** Whether the running servers had a replica, and Sentinels or a cluster to elect it. */
-export function wouldElect({
-  servers,
-  report,
-}: Pick<Trial, 'servers'> & { readonly report: Pick<Installed, 'environment'> }): boolean {
-  const replicas = servers.some(({ role }) => role === 'replica') ? 'yes' : 'no';
-  return expectsElection({ replicas, elector: electorOf(report.environment.topology) }) === true;
+export function wouldElect({ servers, report }: Pick<Trial, 'servers' | 'report'>): boolean {
+  return hasElectableReplica(servers, report.environment.topology);
 }
 
 export interface EarlierRuns {
@@ -35,21 +29,21 @@ export interface EarlierRuns {
   readonly hasFailedDeletion?: boolean;
   /** The fresh install of the new files: its report once it has ended, and its servers. */
   readonly fresh?: Report;
-  readonly freshInstall?: FreshInstallEvent;
+  readonly freshInstall?: FreshInstallEvent | undefined;
+  /** What stands in for those until then. */
+  readonly elects?: boolean;
 }
 
 /** Decides by the best evidence at hand. */
 export function startsAfterFailover(upgrade: PlannedUpgrade, runs: EarlierRuns): boolean {
-  const { before, fresh, freshInstall } = runs;
+  const { before, fresh } = runs;
   if (runs.hasFailedDeletion) return false;
   if (before) return wouldElect(before) && !staysBrokenAfterFailover(before);
   if (upgrade.expectsElection !== null) return upgrade.expectsElection;
   // Where scripts hide the base's topology, the head's is the best guess.
   if (fresh)
     return hasManagedFailover(fresh) && fresh.faults.some(({ mode }) => mode === 'promoted');
-  return (freshInstall?.servers ?? []).some(
-    ({ role, settings }) => role === 'sentinel' || settings['cluster-enabled'] === 'yes',
-  );
+  return runs.elects ?? false;
 }
 
 /** No rollout can follow a failover from which the set-up does not recover. */

@@ -11,6 +11,8 @@ export interface Failure {
   readonly check: CheckId;
   /** `install`, `rollout`, or a fault of the list. */
   readonly step: string;
+  /** The fault of that step, if it has one. */
+  readonly fault?: FaultStep['fault'];
   /** The part of the application or the client library; null for Redis itself. */
   readonly subject: string | null;
 }
@@ -21,7 +23,7 @@ export interface SeenFailure extends Failure {
   readonly finding: Finding;
 }
 
-type Step = Pick<SeenFailure, 'step' | 'rank'>;
+type Step = Pick<SeenFailure, 'step' | 'fault' | 'rank'>;
 
 /** The step of a fault, or without an id that of the whole run; null for a fault that does not count. */
 export type StepOf = (faultId?: string) => Step | null;
@@ -47,12 +49,22 @@ export function stepNames({ steps, repetitions }: FaultList): readonly string[] 
   return repetitions === 0 ? [] : [...new Set(steps.map(stepName))];
 }
 
+/** The list as far as it takes to meet every repeat of the steps up to this rank. */
+export function listUpTo(list: FaultList, rank = Infinity): FaultList {
+  if (list.repetitions !== 1 || list.minutes !== null) return list;
+  const names = stepNames(list).slice(0, rank);
+  const last = list.steps.findLastIndex((step) => names.includes(stepName(step)));
+  const end = list.steps.findIndex((step, at) => at > last && !step.overlap);
+  return last < 0 || end < 0 ? list : { ...list, steps: list.steps.slice(0, end) };
+}
+
 /** @param ranking the list of the other side, where that has further steps */
 export function stepsOfList(list: FaultList, ranking: FaultList = list): StepOf {
   return (id) => {
     const own = id === undefined ? null : stepOfFault(list, id);
     if (own === null) return { step: installStep, rank: 1 };
-    return { step: stepName(own), rank: stepNames(ranking).indexOf(stepName(own)) + 1 };
+    const step = stepName(own);
+    return { step, fault: own.fault, rank: stepNames(ranking).indexOf(step) + 1 };
   };
 }
 

@@ -17,7 +17,7 @@ export interface Finished {
    * Null until the deployment has its last result.
    * @throws the error that kept it from running
    */
-  trialOf(deployment: Deployment): Trial | null;
+  trialOf(deployment: Deployment): Promise<Trial | null>;
   /** What the first run has learnt by its first fault; null until then, and with one job. */
   readonly installed: Installed | null;
 }
@@ -67,7 +67,7 @@ export async function planned<Result>(
     const result = await judge({
       installed: finished.installed,
       async run(head, plan) {
-        const trial = finished.trialOf({ head, plan });
+        const trial = await finished.trialOf({ head, plan });
         if (trial) return trial;
         wanted.needed.push({ head, plan });
         throw new Unfinished({ head, plan });

@@ -5,7 +5,7 @@ import { lintSettings } from '../lint/reported.ts';
 import type { Plan } from '../model/plan.ts';
 import { ranAgainText } from '../model/suite.ts';
 import { checkPlan } from '../run/check-plan.ts';
-import { defaultJobs, takesCore, whyAllAlone } from '../run/jobs/capacity.ts';
+import { defaultJobs, sharedCluster, takesCore, whyAllAlone } from '../run/jobs/capacity.ts';
 import { openRunner, type Runner, type Task } from '../run/jobs/runner.ts';
 import { type Launch, launch, newRunId } from '../run/launch.ts';
 import type { Installed } from '../run/run-options.ts';
@@ -35,7 +35,9 @@ export interface RunsOptions extends CommandContext, Pick<Task, 'invocation'> {
 }
 
 /** The run that would follow if the present one passes. */
-export type NextRun = (installed: Installed) => Deployment;
+export type NextRun = (
+  known: Pick<Installed, 'elects' | 'foundLogin'> & Partial<Installed>,
+) => Deployment;
 
 /** Its `run` makes the run and waits for it, so nothing is expected early. */
 export interface Runs extends Planning {
@@ -70,7 +72,9 @@ export function openRuns(
   options: RunsOptions,
 ): Runs {
   const { progress, signal, invocation, id = newRunId(), launchOf = () => launch } = options;
-  const runner = options.runner ?? openRunner({ ...options, id, jobs, lintSettings, patchLint });
+  const runner =
+    options.runner ??
+    openRunner({ ...options, id, jobs, lintSettings, patchLint, joinsAtOnce: true });
   const absolute = resolve(folder);
   const trials = taken ? [taken] : [];
   const notes: string[] = [];
@@ -166,8 +170,7 @@ export async function jobsFor(
   asked: number | null,
   signal: AbortSignal,
 ): Promise<number> {
-  const mayShare = asked === null ? ['auto', 'embedded'].includes(plan.provider.name) : asked > 1;
-  if (!mayShare || plan.keep !== 'never' || takesCore(plan)) return 1;
+  if (asked === 1 || plan.keep !== 'never' || takesCore(plan) || sharedCluster(plan)) return 1;
   try {
     const { setup } = await checkPlan(plan, signal);
     if (whyAllAlone(plan, setup) !== null) return 1;

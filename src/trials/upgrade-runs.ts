@@ -35,10 +35,10 @@ export function earlyUpgrade(upgrade: PlannedUpgrade | string, before?: Trial): 
   if (typeof upgrade === 'string' || upgrade.appliesNothing) return null;
   const { faults } = upgrade.plan;
   const { foundLogin: _ofEarlierReport, ...named } = faults.toLogin ?? {};
-  return ({ foundLogin, freshInstall }) => {
+  return ({ foundLogin, freshInstall, elects }) => {
     const toLogin = { ...named, ...(foundLogin && { foundLogin }) };
     const plan = { ...upgrade.plan, faults: { ...faults, toLogin } };
-    return firstRun({ ...upgrade, plan }, { before, freshInstall });
+    return firstRun({ ...upgrade, plan }, { before, freshInstall, elects });
   };
 }
 

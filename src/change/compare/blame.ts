@@ -15,13 +15,13 @@ import {
   failsStep,
   has,
   hides,
+  includesStep,
   isByStall,
   leavesOpen,
   type Outcome,
   passes,
+  type Side,
 } from './outcome.ts';
-
-export type Side = 'change' | 'base';
 
 export interface Decision {
   /** The runs that a block would still need, the most telling first; empty with a verdict. */
@@ -129,7 +129,7 @@ function ownGaps(run: Outcome, sides: Sides): readonly SeenFailure[] {
 }
 
 function isProof(run: Outcome, sides: Sides): boolean {
-  return run.hasVerdict && ownGaps(run, sides).length === 0;
+  return run.hasVerdict && run.lastRank === undefined && ownGaps(run, sides).length === 0;
 }
 
 function nextRuns(suspects: readonly SeenFailure[], sides: Sides): readonly Side[] {
@@ -138,10 +138,12 @@ function nextRuns(suspects: readonly SeenFailure[], sides: Sides): readonly Side
     .map((one) => ({ one, missing: missingFor(one, sides) }))
     .toSorted((a, b) => a.missing.length - b.missing.length);
   if (nearest) {
+    const whole = (runs: readonly Outcome[]) => runs.filter(includesStep(nearest.one));
+    const judgesAll = (run: Outcome) => suspects.every((one) => judging(one, [run]).length > 0);
     const isSpent =
       nearest.missing[0] === 'base'
-        ? isOutOfRepeats(base, countsFor(nearest.one))
-        : isOutOfRepeats(change, (run) => suspects.every((one) => judging(one, [run]).length > 0));
+        ? isOutOfRepeats(whole(base), countsFor(nearest.one))
+        : isOutOfRepeats(whole(change), judgesAll);
     return isSpent ? [] : nearest.missing;
   }
   // An undecided check gets its control, as a failed one does.
@@ -183,6 +185,7 @@ function comparedFailures(
   return [...ofChange, ...onlyInBase].map((one) => ({
     check: one.check,
     step: one.step,
+    ...(one.fault && { fault: one.fault }),
     subject: one.subject,
     message: one.finding.headline ?? one.finding.observed,
     cause: one.finding.cause?.id ?? null,

@@ -16,7 +16,11 @@ export interface Outcome {
   readonly reached?: number;
   /** It ended before the last fault of its list. */
   readonly isCut?: boolean;
+  /** It was shortened to the steps up to this rank, and says nothing of the others. */
+  readonly lastRank?: number | undefined;
 }
+
+export type Side = 'change' | 'base';
 
 type Test = (run: Outcome) => boolean;
 
@@ -35,6 +39,26 @@ export const isByStall = ({ finding }: SeenFailure): boolean => isStalled(findin
 /** A finding without a fault is about the whole run, so it has no place of its own. */
 const isOfWholeRun = ({ finding, rank }: SeenFailure): boolean =>
   rank > 0 && finding.faultId === undefined && finding.faultIds === undefined;
+
+/**
+ * The rank of the last step about which the change's runs leave a question to a further run of this
+ * side. Only a whole run of the change can decide a check of the whole run.
+ */
+export function disputedRank(change: readonly Outcome[], side: Side): number {
+  const ranks = change
+    .flatMap(({ failures, gaps }) => [
+      ...failures,
+      ...gaps.filter((gap) => side === 'change' || !isOfWholeRun(gap)),
+    ])
+    .map((one) => (isOfWholeRun(one) ? Infinity : one.rank));
+  return ranks.length > 0 ? Math.max(1, ...ranks) : Infinity;
+}
+
+/** False for a run that was shortened to earlier steps. */
+export const includesStep =
+  (one: SeenFailure): Test =>
+  ({ lastRank }) =>
+    lastRank === undefined || (!isOfWholeRun(one) && one.rank <= lastRank);
 
 /** The rank of a run's first failure. A check of the whole run is before no step. */
 export function failedAt({ failures }: Outcome): number {
@@ -67,6 +91,7 @@ export const passes =
   (one: SeenFailure): Test =>
   (run) =>
     run.hasVerdict &&
+    includesStep(one)(run) &&
     (!run.isCut || (!isOfWholeRun(one) && Number(run.reached) >= one.rank)) &&
     !has(one)(run) &&
     !leavesOpen(one)(run) &&
@@ -79,6 +104,7 @@ export const countsFor =
     has(one)(run) ||
     passes(one)(run) ||
     (run.hasVerdict &&
+      includesStep(one)(run) &&
       gapsUpTo(one, run).every((gap) => run.failures.length > 0 && !isByStall(gap)));
 
 /** Whether the run's own failure kept it from showing that one. */

@@ -16,8 +16,8 @@ import {
 import type { Deployment, Need, Planning } from '../../trials/planner.ts';
 import type { Trial } from '../../trials/trial.ts';
 import type { Change } from '../change.ts';
-import { blame, type Decision, type Side } from '../compare/blame.ts';
-import { endedAt, type Outcome } from '../compare/outcome.ts';
+import { blame, type Decision } from '../compare/blame.ts';
+import { disputedRank, endedAt, type Outcome, type Side } from '../compare/outcome.ts';
 import type { Block, RunningContext } from '../context.ts';
 import type { ChangeRun, UnblockingAdvice } from '../result.ts';
 import { gapTexts } from '../standing.ts';
@@ -29,9 +29,13 @@ import { entriesFor, mayWaiveOpen, type Ruling } from './waivers.ts';
 
 /**
  * The deployment of a side's run with this number, from 1.
+ * @param disputed the rank of the last step that it must decide; left out: all
  * @throws UsageError for a base that cannot be deployed
  */
-export type Attempts = (number: number) => Deployment;
+export type Attempts = (number: number, disputed?: number) => Attempt;
+
+/** It has a `lastRank` if it may end after that step. */
+type Attempt = Deployment & { readonly lastRank?: number | undefined };
 
 export const numbered = (name: string, number: number): string =>
   number === 1 ? name : `${name}-${number}`;
@@ -102,7 +106,9 @@ export async function judgeExperiment(
   return gateExperiment(experiment, await runExperiment(experiment, context), context);
 }
 
-function sampleOf(experiment: Experiment, side: Side, given: Trial, hasControl: boolean): Sample {
+type Ran = Trial & Pick<Attempt, 'lastRank'>;
+
+function sampleOf(experiment: Experiment, side: Side, given: Ran, hasControl: boolean): Sample {
   const stepOf = experiment.stepsOf(given);
   const isJudged = given.failure === null && given.report.verdict !== 'error';
   const report = isJudged && hasControl ? withOpenRaces(given.report, stepOf) : given.report;
@@ -116,6 +122,7 @@ function sampleOf(experiment: Experiment, side: Side, given: Trial, hasControl: 
   const gaps = gapsIn({ ...report, checks }, stepOf);
   const { faults, faultList } = report;
   const met = new Set(faults.map(({ id }) => firstAttemptOf(id)));
+  const isCut = met.size < faultList.steps.length * faultList.repetitions;
   return {
     trial,
     ruling,
@@ -128,7 +135,8 @@ function sampleOf(experiment: Experiment, side: Side, given: Trial, hasControl: 
         failures.length > 0 ||
         (verdict === 'inconclusive' && gaps.length > 0)),
     reached: Math.max(0, ...faults.map(({ id }) => stepOf(id)?.rank ?? 0)),
-    isCut: met.size < faultList.steps.length * faultList.repetitions,
+    isCut,
+    lastRank: side === 'base' || isCut ? given.lastRank : undefined,
     isRepeat: report.environment.secondRun !== undefined,
   };
 }
@@ -152,14 +160,16 @@ export async function runExperiment(
     const made = { change: samples.change.length, base: samples.base.length };
     for (const side of sides) {
       const attempts = side === 'change' ? experiment.again : control;
-      if (typeof attempts !== 'string') expectRun(runs, need, () => attempts(++made[side]));
+      if (typeof attempts !== 'string')
+        expectRun(runs, need, () => attempts(++made[side], disputedRank(samples.change, side)));
     }
   }
 
-  async function runOnce(side: Side): Promise<Trial | null> {
-    const run = async (attempts: Attempts): Promise<Trial> => {
-      const { head, plan } = attempts(samples[side].length + 1);
-      return experiment.read(await runs.run(head, plan), side);
+  async function runOnce(side: Side): Promise<Ran | null> {
+    const run = async (attempts: Attempts): Promise<Ran> => {
+      const disputed = disputedRank(samples.change, side);
+      const { head, plan, lastRank } = attempts(samples[side].length + 1, disputed);
+      return { ...experiment.read(await runs.run(head, plan), side), lastRank };
     };
     if (side === 'change') return run(experiment.again);
     if (typeof control === 'string') return null;
@@ -171,7 +181,7 @@ export async function runExperiment(
   }
 
   let side: Side = 'change';
-  for (let trial: Trial | null = experiment.first; ; trial = await runOnce(side)) {
+  for (let trial: Ran | null = experiment.first; ; trial = await runOnce(side)) {
     const why = typeof control === 'string' ? control : null;
     if (trial && side === 'change' && endsCheck(trial)) return trial;
     if (trial) samples[side].push(sampleOf(experiment, side, trial, why === null));
@@ -231,7 +241,8 @@ export async function gateExperiment(
     ...(warnings && { warnings }),
   };
   const controls = samples.base.filter(({ hasVerdict }) => hasVerdict);
-  const baseFailsAt = controls.length > 0 ? Math.max(...controls.map(endedAt)) : Infinity;
+  const ends = controls.map((one) => Math.min(endedAt(one), one.lastRank ?? Infinity));
+  const baseFailsAt = ends.length > 0 ? Math.max(...ends) : Infinity;
   let block = gate(trial, report);
   if (steady) {
     state.judged('fail');

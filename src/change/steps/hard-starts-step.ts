@@ -7,9 +7,9 @@ import { faultId, firstAttemptOf } from '../../model/fault-step.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
 import { battery } from '../../model/suite.ts';
+import type { Assumed } from '../../run/run-options.ts';
 import { chooseRows, type PlannedRow, withEveryClaim } from '../../run/suite/choice.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
-import { wouldElect } from '../../trials/failover-first.ts';
 import { type StepOf, stepsOfList } from '../../trials/failures.ts';
 import { firstAnswer } from '../../trials/planner.ts';
 import type { Trial } from '../../trials/trial.ts';
@@ -45,7 +45,7 @@ export interface HardStarts {
   readonly whyNoControl: string | null;
 }
 
-type Fresh = Parameters<typeof wouldElect>[0];
+type Fresh = Pick<Assumed, 'provider' | 'elects'>;
 
 export async function hardStartsStep(
   context: Context,
@@ -75,14 +75,10 @@ function rowsFor(
 ): readonly PlannedRow[] {
   const facts = { objects, servers: serversIn(objects), failovers: 1 };
   const on = (provider: ProviderName, own: Plan) =>
-    chooseRows(
-      withEveryClaim(own),
-      { ...facts, provider, canFailOver: wouldElect(fresh) },
-      hardStarts,
-    )
+    chooseRows(withEveryClaim(own), { ...facts, provider, canFailOver: fresh.elects }, hardStarts)
       .filter(({ obstacle }) => obstacle === null)
       .map(({ plan: one, ...row }) => ({ ...row, plan: afterOldFailures(one) }));
-  const rows = on(fresh.report.environment.provider, plan);
+  const rows = on(fresh.provider, plan);
   const { reuseCluster: _, ...provider } = plan.provider;
   const elsewhere = { ...provider, name: 'kind' } as const;
   const missing = on('kind', { ...plan, provider: elsewhere }).flatMap(({ id }) =>

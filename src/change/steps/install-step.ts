@@ -3,9 +3,10 @@
 import { type FaultList, type FaultStep, sentinelStep, withList } from '../../model/fault-step.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { checkIds } from '../../model/verdict/checks.ts';
+import type { Assumed } from '../../run/run-options.ts';
 import { type Server, serversOf } from '../../source/server/server.ts';
 import type { Source } from '../../source/source.ts';
-import { stepNames, stepsOfList } from '../../trials/failures.ts';
+import { listUpTo, stepNames, stepsOfList } from '../../trials/failures.ts';
 import type { Trial } from '../../trials/trial.ts';
 import { basePlan, ofBase } from '../base/base-run.ts';
 import type { Block, RunningContext } from '../context.ts';
@@ -21,10 +22,14 @@ import { factsOf } from './failover-step.ts';
 import { findingsWithLossAllowed } from './reviewed-report.ts';
 import { applyWaivers, type Ruling } from './waivers.ts';
 
-/** @param whyNoControl why the change may reach a run of the base too */
+/**
+ * @param whyNoControl why the change may reach a run of the base too
+ * @param known lets the control begin beside the fresh install
+ */
 export async function installStep(
   context: ExperimentContext,
   whyNoControl: string | null,
+  known: Assumed | null,
 ): Promise<Block | null> {
   const { change, plan, runs, state } = context;
   const { newImages } = change;
@@ -32,7 +37,7 @@ export async function installStep(
     change.base ? (whyNoControl ?? controlOf({ ...context, change }, list)) : change.from.why;
   const head = { name: 'fresh-install', purpose: 'the changed files', isMain: true, newImages };
   const first = await runs.run(head, plan).catch((error: unknown) => {
-    const early = runs.installed && controlWith(runs.installed.faultList);
+    const early = known && controlWith(known.faultList);
     if (typeof early === 'function') expectRun(runs, 'control', () => early(1));
     throw error;
   });
@@ -44,10 +49,23 @@ export async function installStep(
     {
       stage: 'fresh-install',
       first,
-      again: (number) => ({
-        head: { name: numbered(head.name, number), purpose: 'the changed files again', newImages },
-        plan: { ...plan, faults: withList(plan.faults, faultList), keep: 'never' },
-      }),
+      again(number, disputed) {
+        const { length } = listUpTo(faultList, disputed).steps;
+        const mayEnd = length < faultList.steps.length;
+        const faults = {
+          ...withList(plan.faults, faultList),
+          ...(mayEnd && { endsAtFailureFrom: length }),
+        };
+        return {
+          head: {
+            name: numbered(head.name, number),
+            purpose: 'the changed files again',
+            newImages,
+          },
+          plan: { ...plan, faults, keep: 'never' },
+          ...(mayEnd && { lastRank: disputed }),
+        };
+      },
       control: controlWith(faultList),
       read(one, side) {
         if (side === 'base') state.factsOfBase ??= factsOf(one);
@@ -72,14 +90,18 @@ export async function installStep(
 
 function controlOf(context: RunningContext, faultList: FaultList): Attempts {
   const { plan, change } = context;
-  return (number) => {
+  return (number, disputed) => {
     const own = basePlan(context);
-    const list = listForBase(faultList, change.base.source, change.head.source);
+    const part = number > 1 ? listUpTo(faultList, disputed) : faultList;
+    const list = listForBase(part, change.base.source, change.head.source);
     // A further run is for a failure that the first lacks, so no old failure may end it before that.
     const keepGoing = number > 1 || (plan.faults.keepGoing ?? false);
     const faults = { ...withList(plan.faults, list), claims: own.faults.claims, keepGoing };
     const purpose = 'the base, to see whether it fails too';
-    return ofBase(context, { name: numbered('base', number), purpose }, { ...own, faults });
+    return {
+      ...ofBase(context, { name: numbered('base', number), purpose }, { ...own, faults }),
+      ...(part.steps.length < faultList.steps.length && { lastRank: disputed }),
+    };
   };
 }
 

@@ -2,8 +2,12 @@
 
 import { ofKind } from '../../checker/run-index.ts';
 import { upgradeFault } from '../../model/fault.ts';
+import { assumedOf } from '../../run/assumed.ts';
 import { checkPlan } from '../../run/check-plan.ts';
+import type { Assumed } from '../../run/run-options.ts';
+import { chooseProvider } from '../../source/target/choose-provider.ts';
 import { readEvents } from '../../stored/stored-evidence.ts';
+import { wouldElect } from '../../trials/failover-first.ts';
 import { firstAnswer } from '../../trials/planner.ts';
 import { hasStarted, oncePerRun, type Trial } from '../../trials/trial.ts';
 import type { Change } from '../change.ts';
@@ -32,6 +36,8 @@ export interface Stages {
   readonly whyNoControl: string | null;
   /** The upgrade as it is planned before the fresh install, if it may begin beside that. */
   readonly earlyRollout: Rollout | null;
+  /** What the files suggest, if runs may begin before the fresh install has shown it. */
+  readonly assumed: Assumed | null;
   /** To be asked after the fresh install, whose report has the login that it found. */
   readonly rollout: (() => Promise<Rollout>) | null;
   readonly hardStarts: HardStarts | null;
@@ -68,9 +74,15 @@ export async function stagesOf(context: ChangeToTest, jobs: number): Promise<Sta
           change.renderings,
         )
       : [];
-  const objects = once(async () => (await checkPlan(plan, signal)).setup.objects);
+  const checked = once(() => checkPlan(plan, signal));
+  const objects = async () => (await checked()).setup.objects;
   const hardStarts = changes.length > 0 ? { changes, objects, whyNoControl } : null;
-  if (jobs > 1) await hardStarts?.objects();
+  const early = jobs > 1 ? await checked() : null;
+  // Unconfined pods may reach a master outside the test, which only one run must ever do.
+  const assumed =
+    early && plan.provider.confine !== false
+      ? assumedOf(early, await chooseProvider(plan, signal, early.setup))
+      : null;
   return {
     names: [
       whyRun === null ? "the clients' routes" : 'a fresh install',
@@ -78,6 +90,7 @@ export async function stagesOf(context: ChangeToTest, jobs: number): Promise<Sta
       ...(hardStarts && whyNoControl === null ? ['the hard starts that apply'] : []),
     ],
     whyNoControl,
+    assumed,
     earlyRollout: jobs > 1 && rolloutOf ? await rolloutOf() : null,
     rollout: rolloutOf && once(rolloutOf),
     hardStarts,
@@ -112,7 +125,7 @@ async function steadyBlock(context: StepContext): Promise<Block | null> {
 async function testFreshInstall(context: StepContext): Promise<Block | null> {
   const { change, state, hasNewRoutes } = context;
   if (change.whyRun === null) return null;
-  const block = await installStep(context, context.stages.whyNoControl);
+  const block = await installStep(context, context.stages.whyNoControl, knownSoFar(context));
   if (state.fresh && hasUntriedProbe(state.fresh, context.differences))
     state.notTested('the changed liveness probe, because its delay outlasts the run');
   // A warning about certain clients may come from their new routes.
@@ -143,8 +156,8 @@ async function testUpgrade(context: StepContext): Promise<Block | null> {
   const { from } = change;
   const { fresh } = state;
   if (!fresh) {
-    if (runs.installed && stages.earlyRollout)
-      expectUpgrade(runs, runs.installed, stages.earlyRollout);
+    const known = knownSoFar(context);
+    if (known && stages.earlyRollout) expectUpgrade(runs, known, stages.earlyRollout);
   } else if ('why' in from) state.skipped(upgradeFault, from.why, from.level);
   else if (state.baseFailsAt === 0 || !hasStarted(fresh))
     state.skipped(upgradeFault, 'it needs two sides that become healthy');
@@ -154,13 +167,19 @@ async function testUpgrade(context: StepContext): Promise<Block | null> {
 }
 
 async function testHardStarts(context: StepContext): Promise<Block | null> {
-  const { change, state, runs, stages } = context;
+  const { change, state, stages } = context;
   const { fresh, baseFailsAt } = state;
-  const { installed } = runs;
-  const known = fresh ?? (installed && { ...installed.freshInstall, report: installed });
+  const known = fresh
+    ? { provider: fresh.report.environment.provider, elects: wouldElect(fresh) }
+    : knownSoFar(context);
   if (!change.base || !stages.hardStarts || !known) return null;
   if (baseFailsAt === 0 || (fresh && !hasStarted(fresh))) return null;
   return hardStartsStep({ ...context, change }, stages.hardStarts, known);
+}
+
+/** Stands in for the fresh install while that runs. */
+function knownSoFar({ runs, stages }: StepContext): Assumed | null {
+  return runs.installed ?? stages.assumed;
 }
 
 function isSameRedis({ change: { base, from }, linted }: StepContext): boolean {

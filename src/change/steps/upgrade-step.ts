@@ -3,10 +3,10 @@ import { reasonsOf } from '../../checker/compose.ts';
 import { freshInstall, operatorGaps, warningsBeforeRollout } from '../../checker/upgrade-facts.ts';
 import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { defaultFault, upgradeFault } from '../../model/fault.ts';
-import { excludedSuffix, notTestedPrefix, type Report } from '../../model/report.ts';
+import type { Report } from '../../model/report.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import { isFailure } from '../../model/verdict/finding.ts';
-import type { Installed } from '../../run/run-options.ts';
+import type { Assumed } from '../../run/run-options.ts';
 import { type PlannedUpgrade, upgradeFromBase } from '../../run/upgrade-from-base.ts';
 import { unreadSettings } from '../../source/upgrade/rollout.ts';
 import { readEvents, readEvidence } from '../../stored/stored-evidence.ts';
@@ -52,14 +52,15 @@ export interface Rollout {
 /** Lets the upgrade and its control begin while the fresh install runs. */
 export function expectUpgrade(
   runs: Planning,
-  installed: Installed,
+  { foundLogin, elects }: Assumed,
   { upgrade, whyNoControl }: Rollout,
 ): void {
-  const first = earlyUpgrade(upgrade)?.(installed);
-  if (!first || typeof upgrade === 'string') return;
+  const first = earlyUpgrade(upgrade)?.({ ...(foundLogin && { foundLogin }), elects });
+  // An operator's rollout is followed until its pods match those of the fresh install.
+  if (!first || typeof upgrade === 'string' || upgrade.isByOperator) return;
   runs.expect(first, 'needed');
-  if (whyNoControl === null && !upgrade.isByOperator)
-    runs.expect(restartOf(upgrade, startsAfterFailover(upgrade, installed))(1), 'control');
+  if (whyNoControl === null)
+    runs.expect(restartOf(upgrade, startsAfterFailover(upgrade, { elects }))(1), 'control');
 }
 
 function restartOf({ restart }: PlannedUpgrade, isAfterFailover: boolean): Attempts {
@@ -107,7 +108,7 @@ export async function upgradeStep(
     fresh: fresh.report,
     freshInstall: freshInstallOf(fresh),
     hasFailedDeletion: state.failures.some(
-      ({ step, base }) => base.failed > 0 && step.startsWith(defaultFault),
+      ({ fault, base }) => base.failed > 0 && fault === defaultFault,
     ),
     async run(head, plan) {
       const trial = await runs.run(head, plan);
@@ -253,11 +254,9 @@ function gapsOfOperator({ report, reportDir }: Pick<Trial, 'report' | 'reportDir
   return report.plan.setup.steps ? operatorGaps(readEvents(reportDir)) : [];
 }
 
-/** What the provider could not do as production would. An exclusion is the user's choice. */
+/** What the provider could not do as production would. */
 function gapsOfRun({ needsHelm }: BaseSetup, { environment }: Report): readonly string[] {
-  const gaps = environment.fidelity
-    .filter((line) => line.startsWith(notTestedPrefix) && !line.endsWith(excludedSuffix))
-    .map((line) => line.slice(notTestedPrefix.length));
+  const { gaps = [] } = environment;
   const ofChart =
     'the change reaches a template with lookup or IsUpgrade, for which the embedded provider has only the chart’s own Secrets and ConfigMaps; the provider kind tests it';
   return needsHelm && environment.provider === 'embedded' ? [...gaps, ofChart] : gaps;

@@ -1,6 +1,10 @@
 import { recoveredWithinMs, withElection } from '../../expectations/green-within.ts';
 import { shortenedToMs } from '../../expectations/handover.ts';
-import { deadlineAfterStallsUs } from '../../expectations/host-stall.ts';
+import {
+  deadlineAfterStallsUs,
+  hostStalls,
+  scopeOfDeadline,
+} from '../../expectations/host-stall.ts';
 import { tiltAllowanceMs } from '../../expectations/tilt-allowance.ts';
 import { transferMs } from '../../expectations/transfer.ts';
 import { formatMs } from '../../model/duration.ts';
@@ -146,9 +150,10 @@ export function deadlinesOf(run: RunIndex, fault: IndexedFault, baseUs: number):
   const startUs = deadlineStartUs(run, fault, baseUs);
   const step = ofKind(run.events, 'first-step').find(({ faultId }) => faultId === fault.id);
   const restart = restartAfterReturn(run, fault);
+  const delays = delaysOf(run);
   return {
     baseUs,
-    deadlineUs: deadlineAfterStallsUs(run.stalls, startUs, withinMs * 1000),
+    deadlineUs: deadlineAfterStallsUs(delays, startUs, withinMs * 1000),
     contentUs: startUs + withinMs * 1000,
     isWatchedOut:
       phaseWithin(run.events, 'window', fault.beginUs, fault.endUs) &&
@@ -161,6 +166,17 @@ export function deadlinesOf(run: RunIndex, fault: IndexedFault, baseUs: number):
     ...(step && { secondStepUs: step.atUs }),
     ...(restart && { restart }),
   };
+}
+
+/** A long campaign asks for each of its faults. */
+const delaysByEvents = new WeakMap<RunIndex['events'], RunIndex['stalls']>();
+
+function delaysOf({ events, plan, stalls }: RunIndex): RunIndex['stalls'] {
+  const scope = scopeOfDeadline(plan.assert);
+  if (scope === 'votes' || ofKind(events, 'looks').length === 0) return stalls;
+  const delays = delaysByEvents.get(events) ?? hostStalls(events, scope);
+  delaysByEvents.set(events, delays);
+  return delays;
 }
 
 /** After a rollout the deadline counts from its last progress, as it does for the run. */

@@ -1,6 +1,6 @@
 import { valueAt } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { notTestedPrefix } from '../../model/report.ts';
+import { gapRemark, type Remark } from '../../model/remark.ts';
 import { argoHookTypes, asArgoHook, phasesOf } from '../sync-annotations.ts';
 
 /** The events at which Helm runs this object as a hook; none for an ordinary object. */
@@ -66,10 +66,10 @@ export function skippedHookRemark(hook: KubeObject): string {
 export function untestedHookRemarks(
   applied: readonly KubeObject[],
   ofHelm: readonly KubeObject[],
-): readonly string[] {
+): readonly Remark[] {
   const remark = (hooks: readonly KubeObject[], what: string) => {
     const names = hooks.map(({ kind, metadata }) => `${kind} ${metadata.name}`).join(', ');
-    return names === '' ? [] : [`${notTestedPrefix}${names} (${what})`];
+    return names === '' ? [] : [gapRemark(`${names} (${what})`, 'untested-hook')];
   };
   return [
     ...remark(

@@ -95,11 +95,13 @@ export function exitsSince(
   });
 }
 
-/** How often the kubelet has run a container's liveness probe, over all its restarts. */
-export interface LivenessCount {
+/** How often the kubelet has run a container's probe, over all its restarts. */
+export interface ProbeCount {
   /** The pod's uid. */
   readonly uid: string;
   readonly container: string;
+  /** `Liveness`, `Readiness` or `Startup`. */
+  readonly probe: string;
   readonly passed: number;
   /** The attempts that failed or had no result. */
   readonly other: number;

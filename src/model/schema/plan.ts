@@ -267,6 +267,9 @@ export const plan = object('The plan as carried out', {
     toSteps: optional(list(setupStep, 'The set-up’s steps after the upgrade')),
     fromBase: optional(flag('Whether the Action added this upgrade from a pull request’s base')),
     isControl: optional(flag('Whether this restart of the base is compared with that upgrade')),
+    endsAtFailureFrom: optional(
+      count('For a repeat: the number of the fault from which on a failure ends the faults'),
+    ),
     skipsOwnRestart: optional(
       flag('Whether that upgrade restarts no server that it does not affect'),
     ),

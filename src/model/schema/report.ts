@@ -152,6 +152,7 @@ const environment = object('What it ran on', {
     ),
   ),
   fidelity: list(text('One line'), 'Fields without effect, mapped images, missing fidelity'),
+  gaps: optional(list(text('One line'), 'What the run could not do as production would')),
   standIns: optional(
     list(
       object('One stand-in', {

@@ -1,5 +1,4 @@
 import { providerTraits } from '../../model/provider-traits.ts';
-import { notTestedPrefix } from '../../model/report.ts';
 import { capabilitiesOf } from '../capabilities.ts';
 import { disturbanceName } from '../disturbance.ts';
 import type { Provider, ProviderOptions } from '../provider.ts';
@@ -54,11 +53,8 @@ export async function openEmbedded(options: EmbeddedOptions): Promise<Provider> 
     environment: () => ({
       provider: 'embedded',
       kubernetes: 'embedded (imitates 1.37)',
-      fidelity: [
-        ...fidelityOf(nodes, nodeLoss),
-        ...fidelity,
-        ...[...agent.notTested].map((line) => notTestedPrefix + line),
-      ],
+      fidelity: [...fidelityOf(nodes, nodeLoss), ...fidelity],
+      gaps: [...agent.notTested],
     }),
     apply: async (objects, abort) => {
       ({ fidelity } = await agent.call('apply', { objects }, abort));

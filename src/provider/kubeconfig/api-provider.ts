@@ -7,8 +7,9 @@ import { execInPod } from '../../kube/client/exec.ts';
 import { type Forward, forwardPort } from '../../kube/client/forward.ts';
 import { podLogs, readPodLog } from '../../kube/client/logs.ts';
 import { applyNodeLabels } from '../../kube/client/node-labels.ts';
-import { livenessCounts } from '../../kube/client/probe-counts.ts';
+import { probeCounts } from '../../kube/client/probe-counts.ts';
 import { knownResource, listObjects, listResource } from '../../kube/client/read.ts';
+import { refreshPod } from '../../kube/client/refresh-pod.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { providerTraits } from '../../model/provider-traits.ts';
@@ -147,6 +148,7 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
     ...(environment.provider === 'kind' && ({ inNamespace } satisfies Partial<ClusterProvider>)),
     ...(environment.provider === 'kind' && {
       labelNode: (node, labels, signal) => applyNodeLabels(connection, node, labels, signal),
+      refreshPod: (pod, signal) => refreshPod(connection, namespace, pod, signal),
     }),
     async apply(objects, signal) {
       for (const { kind, metadata } of objects) {
@@ -182,7 +184,7 @@ export function createApiProvider(options: ApiProviderOptions): ApiProvider {
       podLogs(connection, { namespace, pod, container }, how, signal),
     readLog: ({ name, uid }, container, how, signal) =>
       readPodLog(connection, { namespace, pod: name, uid, container }, how, signal),
-    livenessCounts: (node, signal) => livenessCounts(connection, { node, namespace }, signal),
+    probeCounts: (node, signal) => probeCounts(connection, { node, namespace }, signal),
     deletePod,
     async evictPod(pod, signal) {
       await pods.refuseOthers(pod, 'evict', signal);

@@ -9,6 +9,7 @@ import { extendWindow } from '../fault/recovery/extend-observation.ts';
 import type { RunKeys } from '../keys.ts';
 import { awaitFreshPolls } from '../watch/fresh-polls.ts';
 import { waitExcludingStalls } from '../watch/stall-aware-wait.ts';
+import type { ReadResult } from '../watch/until-answered.ts';
 import { readUntilDecided } from './read-again.ts';
 
 /** The time limit for a batch of reads, ms. Only a host stall extends it (read-again.ts). */
@@ -132,7 +133,7 @@ async function readFromEveryPod(
     context.topology.seeds(recorder.world, key).map(async ({ name, address, sentinel }) => {
       if (address === null) return; // the checker misses it
       const lastUs = isInDeadPod(context, name) ? context.clock.nowUs() : untilUs;
-      const answer = await readUntilDecided(context, lastUs, () =>
+      const answer = await readKey(context, key, lastUs, () =>
         observer.read(address, key, sentinel).catch((error: unknown) => unread(signal, error)),
       );
       recorder.record({
@@ -151,6 +152,18 @@ async function readFromEveryPod(
   );
 }
 
+/** A master that is still missing after a whole recovery deadline is not waited for again. */
+function readKey<T extends ReadResult>(
+  context: TopologyContext,
+  key: string,
+  untilUs: number,
+  read: () => Promise<T>,
+): Promise<T> {
+  const { state, topology, recorder } = context;
+  const isMissing = state.isUnrecovered && topology.ownerOf(recorder.world, key) === null;
+  return isMissing ? read() : readUntilDecided(context, untilUs, read);
+}
+
 /** Whether the seed, `POD` or `POD/CONTAINER`, is in a pod that can never start: one read is enough. */
 function isInDeadPod({ recorder }: TopologyContext, seed: string): boolean {
   const pod = liveServerPods(recorder.world).find(({ name }) => name === seed.split('/')[0]);
@@ -166,7 +179,7 @@ async function askOwner(
 ): Promise<OwnerReply> {
   const { signal, observer, recorder } = context;
   let owner: Owner | null = null;
-  const { answer } = await readUntilDecided(context, untilUs, async () => {
+  const { answer } = await readKey(context, key, untilUs, async () => {
     owner = context.topology.ownerOf(recorder.world, key);
     if (owner === null) return { answer: null, error: noOwner };
     const reply = await observer.ask(owner.address, argv).catch((error: unknown): AskReply => {

@@ -60,6 +60,8 @@ export async function campaign(
   const hasCrash = endsWithCrash(list());
   const nextNumber = (number: number) => number + 1 + overlappingNumbers(faults, number).length;
   const keepsGoing = faults.keepGoing || (hasCrash && wantsFailure(plan));
+  const ofRepeat = wantsFailure(plan) ? Infinity : (faults.endsAtFailureFrom ?? Infinity);
+  const mayEndFrom = (hasCrash || faults.fromBase) && !keepsGoing ? 1 : ofRepeat;
   const endingViolation = async (): Promise<string | null> => {
     const violation = keepsGoing || mayLoseWrites(context, list()) ? null : contradiction();
     return violation === null || (await askChecker(context, 'stallReplacedMaster'))
@@ -74,7 +76,7 @@ export async function campaign(
     if (await leaveOutRemaining(context, number - 1, list())) return;
     const violation = number > 1 ? await endingViolation() : null;
     if (violation !== null) return end(context, `no more faults after ${number - 1}: ${violation}`);
-    if (number > 1 && (hasCrash || faults.fromBase) && !keepsGoing && (await hasFailed?.()))
+    if (number > mayEndFrom && (await hasFailed?.()))
       return end(context, `no more faults after ${number - 1}: a check has failed`);
     await pause(context, number);
     try {

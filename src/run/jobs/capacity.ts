@@ -1,4 +1,5 @@
 /** How many runs go side by side, and which must not. */
+import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { findFault } from '../../fault/catalogue.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -15,11 +16,23 @@ import type { Setup } from '../../source/setup.ts';
 export interface Machine {
   readonly cores: number;
   readonly freeBytes: number;
+  /** How many kind nodes the kernel's limits allow; left out where they may run on another machine. */
+  readonly kindNodes?: number;
 }
 
-/** Both figures honour the limits of a container. */
+/** A node takes about 20 inotify instances. When they run out, kubelets fail to start. */
+const instancesPerNode = 32;
+
+/** Cores and memory honour the limits of a container. */
 function thisMachine(): Machine {
-  return { cores: availableParallelism(), freeBytes: process.availableMemory() };
+  const machine = { cores: availableParallelism(), freeBytes: process.availableMemory() };
+  if (process.env.DOCKER_HOST || process.env.CONTAINER_HOST) return machine;
+  try {
+    const instances = Number(readFileSync('/proc/sys/fs/inotify/max_user_instances', 'utf8'));
+    return { ...machine, kindNodes: instances / instancesPerNode };
+  } catch {
+    return machine;
+  }
 }
 
 type Deployed = Pick<Setup, 'objects' | 'selector'>;
@@ -72,30 +85,41 @@ export function takesCore({ faults }: Plan): boolean {
   return stepsOf(faults).some(({ fault }) => findFault(fault).takesCore);
 }
 
-/**
- * The default number of parallel runs. Above 1 only on embedded, because a kind cluster needs two
- * cores and may pull images.
- */
+/** What a kind cluster of three nodes takes, with a run of a small set-up on it. */
+const ofKind = { nodes: 3, cores: 0.9, bytes: 1900 * mib };
+
+/** The default number of parallel runs. On kind each of them has a cluster of its own. */
 export function defaultJobs(
   plan: Plan,
   { provider, setup }: { readonly provider: ProviderName; readonly setup: Deployed },
-  { cores, freeBytes }: Machine = thisMachine(),
+  { cores, freeBytes, kindNodes = 0 }: Machine = thisMachine(),
 ): number {
-  if (!providerTraits[provider].imitatesKubernetes || whyAllAlone(plan, setup) !== null) return 1;
+  if (isUsersCluster(provider) || sharedCluster(plan) || whyAllAlone(plan, setup) !== null)
+    return 1;
   const needs = needsOf(plan, setup);
-  const fitting = usableShare * Math.min(cores / needs.cores, freeBytes / needs.bytes);
+  const nodes = Math.max(ofKind.nodes, plan.provider.nodes);
+  const share = nodes / ofKind.nodes;
+  const fitting = providerTraits[provider].imitatesKubernetes
+    ? usableShare * Math.min(cores / needs.cores, freeBytes / needs.bytes)
+    : Math.min(
+        (usableShare * cores) / Math.max(share * ofKind.cores, needs.cores),
+        (usableShare * freeBytes) / (share * ofKind.bytes + needs.bytes),
+        kindNodes / nodes,
+      );
   return Math.max(1, Math.floor(fitting));
 }
 
+/** Names the cluster that all runs would share; false if each has a place of its own. */
+export function sharedCluster({ provider, setup }: Plan): string | false {
+  if (setup.existing) return 'the existing set-up';
+  if (isUsersCluster(provider.name)) return 'your cluster';
+  return provider.reuseCluster !== undefined && `the reused cluster ${provider.reuseCluster}`;
+}
+
 /** @throws UsageError for several jobs that would share one cluster */
-export function refuseSharedCluster({ provider, setup }: Plan, jobs: number | null): void {
-  if (jobs === null || jobs === 1) return;
-  const shared = setup.existing
-    ? 'the existing set-up'
-    : isUsersCluster(provider.name)
-      ? 'your cluster'
-      : provider.reuseCluster !== undefined && `the reused cluster ${provider.reuseCluster}`;
-  if (!shared) return;
+export function refuseSharedCluster(plan: Plan, jobs: number | null): void {
+  const shared = sharedCluster(plan);
+  if (jobs === null || jobs === 1 || !shared) return;
   throw new UsageError(
     `${jobs} jobs would inject their faults into ${shared} at the same time; leave out jobs, or set it to 1`,
   );

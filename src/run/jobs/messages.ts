@@ -1,6 +1,5 @@
 /** What a command and the process of one of its jobs tell each other. Plans may hold secrets, so none is an argument. */
 import {
-  describeError,
   ImageGoneError,
   InfrastructureError,
   InterruptedError,
@@ -11,6 +10,7 @@ import {
   type UsageErrorKind,
 } from '../../model/errors.ts';
 import type { PipedInputs } from '../../platform/input-text.ts';
+import { shownError } from '../../platform/outlet.ts';
 import type { Undo } from '../../provider/provider.ts';
 import type { Installed } from '../run-options.ts';
 import type { Awaited, Progress } from '../watch/progress.ts';
@@ -66,6 +66,7 @@ type ErrorClass = keyof typeof errorClasses;
 /** Structured cloning would drop an error's class. */
 export interface SentError {
   readonly class: ErrorClass;
+  /** Without the secrets that its own process has read, which no other may know. */
   readonly message: string;
   /** The image that cannot be pulled. */
   readonly image?: string;
@@ -75,7 +76,7 @@ export interface SentError {
 export function sentError(error: unknown): SentError {
   const names = Object.keys(errorClasses) as ErrorClass[];
   const name = names.find((one) => error instanceof errorClasses[one]) ?? 'InfrastructureError';
-  const message = describeError(error);
+  const message = shownError(error);
   if (error instanceof ImageGoneError) return { class: name, message, image: error.image };
   if (!(error instanceof UsageError)) return { class: name, message };
   const { position, kind } = error;

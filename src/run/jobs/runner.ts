@@ -39,6 +39,8 @@ export interface Runner {
 interface Surroundings {
   readonly progress: Progress;
   readonly signal: AbortSignal;
+  /** Other runs are of use even if the first cannot start, so they need not wait for its fault. */
+  readonly joinsAtOnce?: boolean;
 }
 
 export interface RunnerOptions extends Surroundings, RunLint {
@@ -95,7 +97,7 @@ export function runnerOn(
   const turns = new Set<Turn>();
   const [idleHere, idleElsewhere]: [Job[], Job[]] = [[], []];
   const errors: string[] = [];
-  let hasReachedFault = false;
+  let takesOthers = given.joinsAtOnce ?? false;
 
   function admit(): void {
     const [next] = waiting;
@@ -104,7 +106,7 @@ export function runnerOn(
     const others = [...turns];
     const mayJoin =
       !isAlone &&
-      hasReachedFault &&
+      takesOthers &&
       others.length < jobs &&
       others.every((other) => !other.isAlone && !other.isStarting);
     if (others.length > 0 && !mayJoin) return;
@@ -142,7 +144,7 @@ export function runnerOn(
         signal: signal ? AbortSignal.any([given.signal, signal]) : given.signal,
         onFirstFault(installed) {
           onFirstFault?.(installed);
-          hasReachedFault = true;
+          takesOthers = true;
           hasStarted();
         },
       });

@@ -10,7 +10,6 @@ import { InfrastructureError } from '../../model/errors.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import {
-  notTestedPrefix,
   type PullRefusal,
   type ReplacedImage,
   refusalTexts,
@@ -77,7 +76,7 @@ export function replacingImages(provider: Provider, run: Replacing): Provider {
       const environment = provider.environment();
       return {
         ...environment,
-        fidelity: [...environment.fidelity, ...[...gaps].map((line) => notTestedPrefix + line)],
+        gaps: [...(environment.gaps ?? []), ...gaps],
         ...(replaced.size > 0 && { replacedImages: [...replaced.values()] }),
       };
     },

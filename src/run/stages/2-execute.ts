@@ -1,6 +1,7 @@
 import { freshInstall } from '../../checker/upgrade-facts.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
+import { hasElectableReplica } from '../../model/redundancy.ts';
 import type { Provider } from '../../provider/provider.ts';
 import { partOfPod } from '../../source/parts/part.ts';
 import type { Setup } from '../../source/setup.ts';
@@ -159,11 +160,13 @@ function announceFirstFault(
     if (provider === null) return;
     const { foundLogin } = plan.setup;
     const topology = topologyNow(setup.topology, events);
+    const installed = freshInstall(events);
     onFirstFault({
-      environment: { provider, topology },
+      provider,
+      elects: hasElectableReplica(installed.servers, topology),
       faultList: faultListOf(plan, topologyOf(topology), events),
       formedByTool: events.some((one) => one.kind === 'formed' && one.ok && one.by === 'tool'),
-      freshInstall: freshInstall(events),
+      freshInstall: installed,
       ...(foundLogin && { foundLogin }),
     });
   });

@@ -2,7 +2,7 @@ import { cpus } from 'node:os';
 import type { Evaluation } from '../../checker/evaluate.ts';
 import { WriteError } from '../../model/errors.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
-import { remarkTexts } from '../../model/remark.ts';
+import { gapRemark, gapsAmong, remarkTexts } from '../../model/remark.ts';
 import type { Environment, Report } from '../../model/report.ts';
 import { withFixesOf } from '../../model/verdict/fix.ts';
 import { withOwnPathsIn } from '../../patch/draft-paths.ts';
@@ -117,6 +117,24 @@ function reportOf(input: PublishInput, evaluation: Evaluation): Report {
 /** Points in the summary's rate chart: about one a second, and no wider than a page. */
 const summarySlices = 60;
 
+type ReportFile = readonly [name: string, text: () => string | Promise<string>];
+
+/** The files that follow from a report and its evidence alone. */
+export function resultFiles(
+  input: Parameters<typeof reportPage>[0],
+  reportDir: string,
+): readonly ReportFile[] {
+  const { report, evidence, lastTime } = input;
+  const rates = loadRates(evidence.run.history, summarySlices);
+  return [
+    ['report.json', () => `${JSON.stringify(report, null, 2)}\n`],
+    ['summary.md', () => summaryMarkdown(report, { rates, lastTime })],
+    [commentFile, () => runComment(report, lastTime)],
+    ['junit.xml', () => junitXml(report)],
+    ['report.html', () => reportPage(input, reportDir)],
+  ];
+}
+
 /**
  * Writes every file, even if another one fails.
  * @returns why files are missing, one line each
@@ -127,21 +145,19 @@ async function writeAll(input: PublishInput, given: Report): Promise<readonly st
   const plan = withOwnPathsIn(input.plan);
   const evidence = input.judgement.evidence();
   const lastTime = compareWithPrevious(input.earlier, report);
-  const rates = loadRates(evidence.run.history, summarySlices);
-  const files: readonly (readonly [string, () => string | Promise<string>])[] = [
-    ['report.json', () => `${JSON.stringify(report, null, 2)}\n`],
+  const results = resultFiles({ report, evidence, lastTime }, folder.path);
+  // If the disk is full, the page is the least likely to fit.
+  const files: readonly ReportFile[] = [
+    ...results.slice(0, -1),
     [
       'plan.yaml',
       () =>
         formatPlan(forReplay(plan, report.environment.manifests)) +
         (hasHiddenValues(plan) ? `${hiddenValuesComment}\n` : ''),
     ],
-    ['summary.md', () => summaryMarkdown(report, { rates, lastTime })],
-    [commentFile, () => runComment(report, lastTime)],
     ...(patch ? [[patch.report.file, () => patch.diff] as const] : []),
     ...(patch?.migration ? [[migrationFile, () => patch.migration ?? ''] as const] : []),
-    ['junit.xml', () => junitXml(report)],
-    ['report.html', () => reportPage({ report, evidence, lastTime }, folder.path)],
+    ...results.slice(-1),
     ...(hasBrief(report)
       ? [[briefFile, () => briefMarkdown(report, briefFacts(report, input))] as const]
       : []),
@@ -178,6 +194,15 @@ function environmentOf(input: PublishInput, { faults }: Evaluation): Environment
   const manifests = manifestDigests(setup, input.runId, input.redact);
   const standIns = setup.standIns?.filter((one) => one.kind !== 'claim');
   const claimStandIns = setup.standIns?.filter((one) => one.kind === 'claim');
+  const remarks = [
+    ...replayRemarks(plan, manifests),
+    ...setup.remarks,
+    ...untestedFamilies(plan, bothSides(plan, setup).flat()),
+    ...tooFewFaultsRemarks(topology, plan.faults.failovers),
+    ...(environment?.fidelity ?? []),
+    ...(environment?.gaps ?? []).map((gap) => gapRemark(gap)),
+  ];
+  const gaps = gapsAmong(remarks).map(shown);
   return {
     provider: providerOf(environment?.provider ?? null, chosen, plan.provider.name),
     kubernetes: environment?.kubernetes ?? 'unknown',
@@ -186,13 +211,8 @@ function environmentOf(input: PublishInput, { faults }: Evaluation): Environment
     ...(charts.length > 0 && { charts }),
     images: imagesUnderTest(recorder.events, setup.app.own),
     manifests,
-    fidelity: [
-      ...replayRemarks(plan, manifests),
-      ...remarkTexts(setup.remarks),
-      ...untestedFamilies(plan, bothSides(plan, setup).flat()),
-      ...tooFewFaultsRemarks(topology, plan.faults.failovers),
-      ...(environment?.fidelity ?? []),
-    ].map(shown),
+    fidelity: remarkTexts(remarks).map(shown),
+    ...(gaps.length > 0 && { gaps }),
     ...(standIns?.length && { standIns }),
     ...(claimStandIns?.length && { claimStandIns }),
     ...(environment?.replacedImages && { replacedImages: environment.replacedImages }),

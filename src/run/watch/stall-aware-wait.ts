@@ -1,4 +1,9 @@
-import { type HostStall, hostStalls, stalledUs } from '../../expectations/host-stall.ts';
+import {
+  type HostStall,
+  hostStalls,
+  type StallScope,
+  stalledUs,
+} from '../../expectations/host-stall.ts';
 import { transferMs } from '../../expectations/transfer.ts';
 import type { RunEvent } from '../../model/event.ts';
 import { type PollResult, type WaitOptions, waitFor } from '../../platform/wait.ts';
@@ -60,6 +65,7 @@ export function stallExtension(
   { recorder }: Pick<RunContext, 'recorder'>,
   timeoutMs: number,
   startUs: number = recorder.nowUs(),
+  scope: StallScope = 'votes',
 ): (toUs?: number) => number {
   let scanned = 0;
   let sampledUs: number | null = null;
@@ -74,7 +80,7 @@ export function stallExtension(
       stalls = null;
       if (event.kind === 'host') sampledUs = event.atUs;
     }
-    stalls ??= hostStalls(samples);
+    stalls ??= hostStalls(samples, scope);
     const unsampledUs = sampledUs === null ? 0 : Math.max(0, toUs - sampledUs);
     const stalledMs = (stalledUs(stalls, startUs, toUs - unsampledUs) + unsampledUs) / 1000;
     return Math.min(stalledMs, (maxDeadlineFactor - 1) * timeoutMs);

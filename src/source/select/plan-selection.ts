@@ -17,7 +17,7 @@ import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { defaultAppService, hasUpgrade, isShipped, type Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import { type Remark, remarksOfKind } from '../../model/remark.ts';
-import { excludedSuffix, notTestedPrefix } from '../../model/report.ts';
+import { notTestedPrefix } from '../../model/report.ts';
 import { closestName } from '../../model/text/suggestion.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { probedObjects } from '../probe-targets.ts';
@@ -131,6 +131,8 @@ export function selectForPlan(
     ].map((text) => ({ kind: 'selection', text })),
   };
 }
+
+const excludedSuffix = ', which setup.exclude or --exclude leaves out';
 
 function refuseExclusion(
   { load, probes }: Plan,

@@ -9,7 +9,7 @@ import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isUsersCluster } from '../../model/provider-traits.ts';
-import { notTestedPrefix } from '../../model/report.ts';
+import { gapRemark, type Remark } from '../../model/remark.ts';
 import { chooseProvider, type ProviderNeeds } from './choose-provider.ts';
 
 /** This is no refusal, because an operator may define its kinds when it starts. */
@@ -91,7 +91,7 @@ export function imageWarnings(
 }
 
 /** Names the Services that ask for IPv6 alone, which no cluster of ours has. */
-export function untestedFamilies({ provider }: Plan, objects: readonly KubeObject[]): string[] {
+export function untestedFamilies({ provider }: Plan, objects: readonly KubeObject[]): Remark[] {
   const services = objects.filter(({ kind, spec }) => {
     const { ipFamilies, ipFamilyPolicy } = asMap(spec);
     const isSingle = (ipFamilyPolicy ?? 'SingleStack') === 'SingleStack';
@@ -100,6 +100,6 @@ export function untestedFamilies({ provider }: Plan, objects: readonly KubeObjec
   if (services.length === 0 || isUsersCluster(provider.name)) return [];
   const names = [...new Set(services.map(objectName))].join(', ');
   return [
-    `${notTestedPrefix}IPv6, the only IP family of ${names}, because the test cluster has only IPv4`,
+    gapRemark(`IPv6, the only IP family of ${names}, because the test cluster has only IPv4`),
   ];
 }

@@ -19,7 +19,7 @@ import { textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isReleaseFile } from '../../model/release-file.ts';
-import { notTestedPrefix } from '../../model/report.ts';
+import { gapRemark } from '../../model/remark.ts';
 import { chartError, type RenderedChart, releaseName, renderedChart } from '../render/chart.ts';
 import type { Surroundings } from '../select/plan-selection.ts';
 
@@ -122,8 +122,8 @@ export async function renderedAsUpgrade(
   const { stdout, error, found } =
     first.error !== null && previous.chart ? await render([]) : first;
   const [firstSentence] = (first.error ?? '').replaceAll(/\s+/g, ' ').split('. ');
-  const untested = (what: string): string =>
-    `${notTestedPrefix}the chart's ${what} (without a cluster, Helm says: ${firstSentence})`;
+  const untested = (what: string) =>
+    gapRemark(`the chart's ${what} (without a cluster, Helm says: ${firstSentence})`);
   if (error !== null) {
     if (!previous.isOnlyCompared && (await drawsSecrets(objects, origin)))
       throw chartError('template', release, error);

@@ -25,6 +25,7 @@ function seen(text, more = {}) {
 const undecided = { ...run(), hasVerdict: false };
 const open = (of, ...texts) => ({ ...of, gaps: texts.map((text) => seen(text)) });
 const stalledIn = (of, text) => ({ ...of, gaps: [seen(text, { doubt: 'stall' })] });
+const shortened = (of) => ({ ...of, lastRank: steps.deletion });
 const passing = (of, ...texts) => ({ ...of, passes: texts.map((text) => seen(text)) });
 
 /** Makes the runs that the rule asks for. A side's last outcome repeats. */
@@ -96,6 +97,12 @@ test.each([
   ['a stall on both sides', [stalledIn(run(), 'promotion')], [stalledIn(run(), 'promotion')], 'inconclusive', 'cc'],
   ['two runs that each decide what the other leaves', [stalledIn(run(), 'promotion'), passing(stalledIn(run(), 'no-ghosts crash'), 'promotion')], [run()], 'pass', 'cc'],
   ['the same with a run that ended early', [{ ...stalledIn(run(), 'promotion'), isCut: true, reached: 1 }, passing(stalledIn(run(), 'no-ghosts crash'), 'promotion')], [run()], 'inconclusive', 'cc'],
+  ['a sure contradiction, which needs no repeat', [{ ...run(), failures: [seen('single-master', { contradiction: 'sure' })] }, run()], [run()], 'fail', 'cbbb'],
+  ['a failure that the base has in a stalled run', [ghosts], [stalledIn(ghosts, 'promotion')], 'pass', 'cb'],
+  ['a check that the base leaves open without a failure', [ghosts], [open(run(), 'no-ghosts')], 'inconclusive', 'cbb'],
+  ['a new failure beside shortened controls', [ghosts], [run(), shortened(run())], 'fail', 'cbcbb'],
+  ['a later loss, of which shortened controls say nothing', [ghosts, run('data-kept crash')], [shortened(run()), run(), run(), run('data-kept crash')], 'pass', 'cbcbbb'],
+  ['an old failure in a shortened repeat of an undecided run', [undecided, shortened(ghosts)], [ghosts], 'inconclusive', 'ccb'],
   ['any failure without a control', [ghosts, run()], null, 'fail', 'c'],
   ['an open race without a control', [run(...race)], null, 'pass', 'c'],
 ])('%s', (_, change, base, verdict, order) => {
@@ -113,6 +120,12 @@ test('a repair gets credit, but not in a rollout, which stops the same pods on b
   const statesIn = (step) => play([run(both(step)[0])], [run(...both(step))]).states;
   expect(statesIn('deletion')).toEqual(['no-ghosts old', 'promotion cured']);
   expect(statesIn('rollout')).toEqual(['no-ghosts old', 'promotion old']);
+});
+
+test('a change gets no credit for a step that it never reached', () => {
+  const base = { ...run('no-ghosts', 'data-kept crash'), reached: 2 };
+  expect(play([ghosts], [base]).states).toEqual(['no-ghosts old', 'data-kept old']);
+  expect(play([{ ...ghosts, reached: 2 }], [base]).states).toContain('data-kept cured');
 });
 
 describe('a race that both sides have blocks its step', () => {

@@ -9,7 +9,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
-import { beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { checkAgainstRef } from '../../../src/change/against-ref.ts';
 import { writeChangePage } from '../../../src/change/change-page.ts';
 import { changeLines } from '../../../src/change/result-text.ts';
@@ -23,6 +23,11 @@ import { decidedButStalled, stalledHost } from '../report/busy-host.ts';
 import { calmContext, kindOf, runnerWith, writeEvents } from '../run/jobs/scripted-jobs.ts';
 
 /** Goal: the check blames only the change, whichever run ends first, and leaves one page with its answer. */
+
+/** The scripted runs have no evidence, so each says itself what the fresh install would add. */
+vi.mock('../../../src/run/stages/add-fresh-install.ts', () => ({
+  addFreshInstall: async (_, report) => ({ ...report, ...report.whenCompared }),
+}));
 
 beforeEach(() => {
   const [root, cwd] = [mkdtempSync(join(tmpdir(), 'check-runs-')), process.cwd()];
@@ -62,6 +67,7 @@ async function check(
     request: more = {},
     signal = new AbortController().signal,
     onRun = (_name) => {},
+    reachesFault = true,
   } = {},
 ) {
   const [kinds, places, plans, running, work] = [[], [], [], [], process.cwd()];
@@ -81,13 +87,11 @@ async function check(
     const own = outcomes[name.startsWith('base-restart') ? 'restart' : kind] ?? [];
     const attempt = Number(/-(\d)$/.exec(name)?.[1] ?? 1) + Number(order.secondRun !== undefined);
     const report = reportOf({ ...(own[attempt - 1] ?? own.at(-1) ?? outcome()), plan });
+    if (order.freshInstall) Object.assign(report, report.whenCompared);
     const { environment, faultList } = report;
-    watchers.onFirstFault?.({
-      freshInstall: freshInstall([]),
-      environment,
-      faultList,
-      ...installed,
-    });
+    const known = { provider: environment.provider, elects: false, faultList, ...installed };
+    if (reachesFault) watchers.onFirstFault?.({ freshInstall: freshInstall([]), ...known });
+    else watchers.progress.phase('load', 'load-before');
     if (jobs > 1) await new Promise((end) => running.push({ name, end }));
     folder.write('report.json', JSON.stringify(report));
     folder.write('report.html', '<body>\n<main>\n<h1>');
@@ -99,7 +103,10 @@ async function check(
     return { report };
   }
   const said = [];
-  const runner = { ...runnerWith(8, run), close: async () => leftovers };
+  const runner = {
+    ...runnerWith(8, run, { ...calmContext, joinsAtOnce: true }),
+    close: async () => leftovers,
+  };
   const options = { ...calmContext, signal, progress: { say: (text) => said.push(text) }, runner };
   const source = { ...emptySource, values: { manifests: 'redis.yaml', ...values } };
   const request = { base: '../base', planPath: null, source, failOn: 'failure', jobs, ...more };
@@ -370,6 +377,18 @@ describe('a fresh install that fails', () => {
     expect(result).toMatchObject({ blocks: true, comparison: 'worse' });
   });
 
+  test.each([
+    ['f1', [undefined, 2, 2, 1, 1], 1],
+    ['f2', [undefined, 2, 2, 2, 2], undefined],
+    [undefined, [undefined, 2, 2, 2, 2], undefined],
+  ])('in %s has later runs that end there', async (faultId, lengths, endsAtFailureFrom) => {
+    const faults = ['f1', 'f2'].map((id) => ({ ...faultOf({}), id }));
+    const failed = { ...outcome({ id: 'no-ghosts', faultId }), faults };
+    const { plans, blocks } = await check({ 'fresh-install': [failed] });
+    expect(plans.map((one) => one.faults.steps?.length || undefined)).toEqual(lengths);
+    expect([blocks, plans[2].faults.endsAtFailureFrom]).toEqual([true, endsAtFailureFrom]);
+  });
+
   const unknown = outcome({ id: 'promotion' });
   // biome-ignore format: one case in each line
   test.each([
@@ -487,10 +506,34 @@ describe('several jobs', () => {
     const { plans } = await check({}, { jobs: 2, order: last, installed });
     const upgrades = plans.filter(({ reportDir }) => basename(reportDir) === 'upgrade');
     expect(upgrades.map(({ faults }) => faults.toLogin?.foundLogin?.user)).toEqual([
+      undefined,
       'app',
       undefined,
     ]);
   });
+
+  test.each([
+    [{}, 4],
+    [{ confine: false }, 1],
+  ])('with %j start %d runs before any has reached a fault', async (values, count) => {
+    let beside = 0;
+    const order = (names) => {
+      if (names.includes('report')) beside = Math.max(beside, names.length);
+      return 0;
+    };
+    await check({}, { jobs: 4, reachesFault: false, values, order });
+    expect(beside).toBe(count);
+  });
+
+  test.each([1, 4])(
+    '(%d) compare an upgrade with the fresh install, also afterwards',
+    async (jobs) => {
+      const upgrade = [{ ...inRollout(), whenCompared: inRollout(unapplied) }];
+      const result = await check({ upgrade }, { jobs, order: last });
+      expect(result).toMatchObject({ blocks: true, upgradeVerdict: 'fail' });
+      expect(folders()).toEqual(['upgrade', 'upgrade-2']);
+    },
+  );
 
   test('make a stalled upgrade again, alone', async () => {
     const stalled = outcome({

@@ -104,3 +104,23 @@ describe('a deadline that excludes stalls', () => {
     expect(end - from - stalledUs(stills, from, end)).toBe(length);
   });
 });
+
+describe('what has delayed the set-up', () => {
+  const looks = (runDelay, silent = []) =>
+    every(6, () => ({ kind: 'looks', looks: [], runDelay })).filter(
+      (_, at) => !silent.includes(at),
+    );
+  const third = (change) => every(5, (at) => host(at === 2 ? change : {}));
+  test.each([
+    ['our own wait for a CPU', { runDelay: 0.7 }, looks(0.1), 0],
+    ['our own loop', { loopLagMs: 400 }, looks(0.1), 0],
+    ['our loop, while the observer was silent too', { loopLagMs: 900 }, looks(0.1, [2]), 1],
+    ['our loop, without an observer', { loopLagMs: 900 }, [], 1],
+    ['our wait, beside an observer that cannot tell its own', { runDelay: 0.7 }, looks(null), 1],
+    ['the hypervisor', { steal: 0.3 }, looks(0.1), 1],
+    ["the observer's wait for a CPU", {}, looks(0.7), 6],
+  ])('%s', (_, change, reports, seconds) => {
+    const events = [...third(change), ...reports].toSorted((a, b) => a.atUs - b.atUs);
+    expect(stalledUs(hostStalls(events, 'set-up'), 0, 100e6) / 1e6).toBe(seconds);
+  });
+});

@@ -145,7 +145,7 @@ export async function awaitLivenessProbes(
 
 /** Takes a first reading of the counters that the next wait will need, so that it need not start one. */
 export async function beginProbeCounting(context: ProbeContext): Promise<void> {
-  if (!context.provider.livenessCounts) return;
+  if (!context.provider.probeCounts) return;
   const nowMs = context.clock.wallMs();
   // The wait that follows reports an API server that does not answer.
   await pendingNow(context, [], { sinceMs: nowMs, waitedFromMs: nowMs, onFullDisk: [] }).catch(

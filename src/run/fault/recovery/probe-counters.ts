@@ -10,7 +10,7 @@ export async function withoutPassed(
   pending: readonly PendingProbe[],
 ): Promise<readonly PendingProbe[]> {
   const nodes = new Set(pending.flatMap(({ counted }) => counted?.node ?? []));
-  if (nodes.size === 0 || !context.provider.livenessCounts) return pending;
+  if (nodes.size === 0 || !context.provider.probeCounts) return pending;
   context.state.probeCounters ??= { tallies: new Map(), failures: new Map() };
   const { tallies, failures } = context.state.probeCounters;
   await Promise.all([...nodes].map((node) => read(context, node, tallies, failures)));
@@ -32,9 +32,9 @@ async function read(
   const failed = failures.get(node) ?? 0;
   if (failed >= maxFailures) return;
   const askedMs = clock.wallMs();
-  const counts = await provider.livenessCounts?.(node, signal).catch(() => null);
+  const counts = await provider.probeCounts?.(node, signal).catch(() => null);
   failures.set(node, counts ? 0 : failed + 1);
-  for (const count of counts ?? []) {
+  for (const count of counts?.filter(({ probe }) => probe === 'Liveness') ?? []) {
     const key = `${count.uid}/${count.container}`;
     tallies.set(key, updateTally(tallies.get(key), count, askedMs));
   }

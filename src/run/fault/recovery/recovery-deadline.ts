@@ -4,6 +4,7 @@ import {
   repairersOf,
   stallEffectOn,
 } from '../../../checker/structure/stall-rules.ts';
+import { scopeOfDeadline } from '../../../expectations/host-stall.ts';
 import { transferMs } from '../../../expectations/transfer.ts';
 import type { RunEvent } from '../../../model/event.ts';
 import { wantsFailure } from '../../../model/fault-step.ts';
@@ -22,7 +23,7 @@ const askEveryUs = 2_000_000;
 export function recoveryDeadline(context: TopologyContext, withinMs: number): SharedDeadline {
   const { plan, recorder } = context;
   const startUs = recorder.events.reduce((us, event) => Math.max(us, restartsAtUs(event)), 0);
-  const stalledMs = stallExtension(context, withinMs, startUs);
+  const stalledMs = stallExtension(context, withinMs, startUs, scopeOfDeadline(plan.assert));
   const repairers = repairersOf({ plan, events: [...recorder.events] }, recorder.world);
   /** Since when there has been a violation that more time cannot cure. */
   let wrongSinceUs: number | null = null;
@@ -36,7 +37,7 @@ export function recoveryDeadline(context: TopologyContext, withinMs: number): Sh
       : nowUs;
   const leftMs = (): number => {
     const nowUs = recorder.nowUs();
-    // The plan's own deadline may have no time to spare, so every stall moves it. A sync does not.
+    // A sync does not move the plan's own deadline.
     const moreMs =
       plan.assert.greenWithinMs == null
         ? stalledMs(stallsCountToUs(nowUs)) + transferMs(recorder.events, startUs, nowUs)

@@ -27,6 +27,9 @@ export async function awaitMountedFiles(
       left.push(...files.map((file) => ({ ...file, pod })));
     }
   }
+  // This only shortens the wait, so a pod that has gone meanwhile is no error.
+  const pods = [...new Set(left.map(({ pod }) => pod))];
+  await Promise.allSettled(pods.map((pod) => context.provider.refreshPod?.(pod, signal)));
   const startUs = recorder.nowUs();
   const stalledMs = stallExtension(context, arriveWithinMs);
   const leftMs = () => arriveWithinMs + stalledMs() - (recorder.nowUs() - startUs) / 1000;

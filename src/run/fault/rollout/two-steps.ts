@@ -2,7 +2,6 @@ import { clientsInStep } from '../../../checker/structure/first-step-clients.ts'
 import { longestApplicationWaitMs } from '../../../expectations/application-budget.ts';
 import { isMostlyStalled } from '../../../expectations/host-stall.ts';
 import { withRestartAnnotation } from '../../../fault/pods/rolling-restart.ts';
-import { sum } from '../../../model/collections.ts';
 import type { FirstStepEvent } from '../../../model/event/fault.ts';
 import { nameOf } from '../../../source/upgrade/rollout.ts';
 import type { Expectation } from '../../../topology/topology.ts';
@@ -11,12 +10,12 @@ import type { Applications } from '../../applications/side-by-side.ts';
 import type { TopologyContext } from '../../context.ts';
 import type { InjectedFault } from '../../injected-fault.ts';
 import { countErrors } from '../../profile/error-counts.ts';
-import { listEvents } from '../../setup/start/kube-events.ts';
 import { recoveryTimeoutMs } from '../../watch/fault-timing.ts';
 import { showWait } from '../../watch/shown-wait.ts';
 import { stallExtension, transferExtension } from '../../watch/stall-aware-wait.ts';
 import type { ConsumersInFault } from '../recovery/await-applications.ts';
 import { appliedUpgrade, currentExpectation } from './applied-upgrade.ts';
+import { awaitProbes } from './await-probes.ts';
 import { awaitFirstServers } from './await-rollout.ts';
 import { changedFiles, noticedWithinMs } from './changed-files.ts';
 import { awaitMountedFiles } from './mounted-files.ts';
@@ -69,7 +68,7 @@ export async function watchAndRestartRest(
   const leastMs = leastWatchMs + Math.min(noticedWithinMs(deferred), maxProbeWaitMs);
   const overdue = mayCure ? [] : stuck;
   const seen = await watchFirstStep(context, fault, watched, leastMs, overdue, () =>
-    awaitProbes(context, leastWatchMs + noticedWithinMs(deferred, 'attempt'), leastMs),
+    awaitProbes(context, deferred, leastWatchMs + noticedWithinMs(deferred, 'attempt'), leastMs),
   );
   const errors = [...(await countErrors(context))].flatMap(([pod, counts]) =>
     Object.entries(counts ?? {}).flatMap(([name, total]) => {
@@ -101,29 +100,6 @@ export async function watchAndRestartRest(
   if (!setup.upgrade?.rolled.some((server) => deferred.includes(server))) {
     await awaitWorkloadsOfStep(context, fault.id, 2);
   }
-}
-
-/**
- * Gives the probes time to act, unless each has made an attempt and none has failed. Only embedded
- * can tell, because a real kubelet drops some of its events.
- */
-export async function awaitProbes(
-  context: TopologyContext,
-  attemptMs: number,
-  effectMs: number,
-): Promise<void> {
-  const { provider, clock, signal } = context;
-  const failures = async (): Promise<number | null> => {
-    const events = provider.traits.imitatesKubernetes ? await listEvents(context) : null;
-    return events && sum(events.map(({ reason, count }) => (reason === 'Unhealthy' ? count : 0)));
-  };
-  const [before, stalledMs] = [await failures(), stallExtension(context, effectMs)];
-  const startUs = clock.nowUs();
-  const waitedMs = (): number => (clock.nowUs() - startUs) / 1000;
-  while (waitedMs() < Math.min(effectMs, attemptMs + stalledMs()))
-    await clock.sleep(pollMs, signal);
-  if (before === null || (await failures()) !== before)
-    await clock.sleep(Math.max(0, effectMs - waitedMs()), signal);
 }
 
 /**

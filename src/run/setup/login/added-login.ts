@@ -18,7 +18,10 @@ export function loginCandidates(objects: readonly KubeObject[]): Candidates {
 }
 
 /** A login by its places, because stand-ins and charts draw other values in each run. */
-export function placesOfLogin(found: Credentials, { passwords }: Candidates): FoundLogin {
+export function placesOfLogin(
+  found: Omit<Credentials, 'tls'>,
+  { passwords }: Candidates,
+): FoundLogin {
   const placeOf = (password: string | null): FoundLogin['servers'] => {
     const candidate = passwords.find(({ value }) => value === password);
     if (!candidate) return null;

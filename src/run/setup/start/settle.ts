@@ -167,7 +167,7 @@ export async function awaitHealthy(
   // This wait's own limit is only a backstop, so it is not the one that is shown.
   return await waitExcludingStalls(
     { recorder, clock, signal },
-    { what, timeoutMs: timeoutMs + forMs + 1000, everyMs: 20 },
+    { what, timeoutMs: timeoutMs + forMs + 1000, everyMs: 100 },
     async () => {
       const { violations, healthySinceUs } = health;
       const nowUs = recorder.nowUs();

@@ -143,6 +143,17 @@ describe('the time of each fault', () => {
 });
 
 describe('when it ends early', () => {
+  test.each([
+    [1, 2],
+    [3, 3],
+    [99, 5],
+  ])(
+    'a repeat that may end from fault 2 on, and fails after %d, meets %d',
+    async (failedAfter, count) => {
+      const { done } = await run({ failovers: 5, endsAtFailureFrom: 2 }, { failedAfter });
+      expect(done).toHaveLength(count);
+    },
+  );
   test('stops at the first consistency violation and reports it', async () => {
     const { done, notes } = await run({ failovers: 5 }, { contradictionAfter: 2 });
     expect(done).toHaveLength(2);

@@ -35,8 +35,23 @@ describe('the default number of jobs', () => {
     expect(jobs({ rate: 60 }, 2, gib / 4)).toBe(1);
   });
 
-  test.each(['kind', 'kubeconfig'])('is one on %s', (provider) => {
-    expect(jobs({ rate: 60 }, 64, 256 * gib, provider)).toBe(1);
+  // biome-ignore format: one case in each line
+  test.each([
+    ['two cores', {}, { cores: 2 }, 1],
+    ['four cores', {}, {}, 3],
+    ['little memory', {}, { freeBytes: 7 * gib }, 2],
+    ['a low limit of inotify instances', {}, { kindNodes: 4 }, 1],
+    ['nodes on another machine', {}, { kindNodes: undefined }, 1],
+    ['larger clusters', { nodes: 6 }, {}, 1],
+    ['a reused cluster', { reuseCluster: 'mine' }, {}, 1],
+  ])('on kind, with %s', (_, values, machine, count) => {
+    const plan = planOf({ provider: 'kind', ...values });
+    const own = { cores: 4, freeBytes: 16 * gib, kindNodes: 40, ...machine };
+    expect(defaultJobs(plan, { provider: 'kind', setup: setupOf() }, own)).toBe(count);
+  });
+
+  test("is one on the user's cluster", () => {
+    expect(jobs({ rate: 60 }, 64, 256 * gib, 'kubeconfig')).toBe(1);
   });
 
   test('is one on any machine if a run takes a whole core', () => {

@@ -9,6 +9,7 @@ import {
   UnsuitableFaultError,
   UsageError,
 } from '../../../../src/model/errors.ts';
+import { learnSecrets, withOutlet } from '../../../../src/platform/outlet.ts';
 import { receivedError, sentError } from '../../../../src/run/jobs/messages.ts';
 
 const passedOn = (error: unknown) => receivedError(structuredClone(sentError(error)));
@@ -33,4 +34,16 @@ test('a usage error keeps its place, once', () => {
     position,
     kind: 'pasted',
   });
+});
+
+test('an error leaves its process without the secrets that only this process knows', () => {
+  const filterOf = (_, [password]) => {
+    const hide = (text) => text.replaceAll(password, '***');
+    return { own: hide, foreign: hide };
+  };
+  const sent = withOutlet(filterOf, () => {
+    learnSecrets([], ['Zq81xK7p']);
+    return sentError(new Error('helm failed', { cause: new Error('bad value Zq81xK7p') }));
+  });
+  expect(sent.message).toBe('helm failed: bad value ***');
 });

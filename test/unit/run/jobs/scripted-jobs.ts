@@ -18,7 +18,8 @@ export const calmContext = {
 };
 export const installed: Installed = {
   formedByTool: false,
-  environment: reportOf().environment,
+  provider: 'embedded',
+  elects: false,
   faultList: reportOf().faultList,
   freshInstall: { kind: 'fresh-install', servers: [], routes: [] },
 };
@@ -33,7 +34,7 @@ export function stalled(finding = {}): Report {
 export function runnerWith(
   jobs: number,
   run: (order: Order, watchers: Watchers) => Promise<Partial<JobResult>>,
-  surroundings: { progress: Progress; signal: AbortSignal } = calmContext,
+  surroundings: Parameters<typeof runnerOn>[2] = calmContext,
 ) {
   const usual = { report: passed, failure: null, reported: [], oneOffMs: 0 };
   const job = {
@@ -48,9 +49,10 @@ export function runnerWith(
 }
 
 /** What a run of the required check is for. */
-export function kindOf({ plan, triesRoutes, freshInstall }: Order): string {
+export function kindOf({ plan, triesRoutes }: Order): string {
   if (triesRoutes) return 'routes';
-  if (freshInstall) return 'upgrade';
+  if (plan.faults.name === 'upgrade' || plan.faults.steps?.at(-1)?.fault === 'upgrade')
+    return 'upgrade';
   return /^base(-restart)?(-\d)?$/.test(basename(plan.reportDir)) ? 'control' : 'fresh-install';
 }
 

@@ -125,10 +125,12 @@ describe('a probe that fails without an Event', () => {
       },
       provider: {
         list,
-        async livenessCounts() {
+        async probeCounts() {
           asked.push(seen.seconds);
           if (!counts) throw new Error('forbidden');
-          return [{ uid: 'a', container: 'redis', ...counts(seen.seconds) }];
+          const count = { uid: 'a', container: 'redis', probe: 'Liveness' };
+          const ofReadiness = { ...count, probe: 'Readiness', passed: seen.seconds, other: 0 };
+          return [{ ...count, ...counts(seen.seconds) }, ofReadiness];
         },
       },
       state: {},

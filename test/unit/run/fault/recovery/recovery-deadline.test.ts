@@ -127,6 +127,19 @@ describe('on a busy host', () => {
     expect(result.lines[1]).toMatch(/^8: ip-rewrite is at risk: redis-0 announces 10.0.0.1/);
   });
 
+  test.each([
+    [0.05, { recovered: false, endedAt: 62, red: ['fail'] }],
+    [0.6, { recovered: true, red: [] }],
+  ])(
+    'an observer that waits %d of its time says whether the set-up was delayed',
+    async (runDelay, result) => {
+      const withLooks = (one) =>
+        one.kind === 'host' ? [{ atUs: one.atUs, kind: 'looks', looks: [], runDelay }, one] : one;
+      const events = (all) => busy.events(all).flatMap(withLooks);
+      expect(await recover({ events, view: linkDown((s) => s < 100) })).toMatchObject(result);
+    },
+  );
+
   test('a slow recovery passes, and both the wait and the finding say that it had longer', async () => {
     const result = await recover({ ...busy, view: linkDown((s) => s < 100) });
     expect(result).toMatchObject({ recovered: true, red: [] });

@@ -10,7 +10,7 @@ import {
   awaitRecovery,
   stalledAtServer,
 } from '../../../../../src/run/fault/rollout/await-rollout.ts';
-import { awaitProbes, watchFirstStep } from '../../../../../src/run/fault/rollout/two-steps.ts';
+import { watchFirstStep } from '../../../../../src/run/fault/rollout/two-steps.ts';
 import type { InjectedFault } from '../../../../../src/run/injected-fault.ts';
 import { podState } from '../../../checker/script-cluster.ts';
 import { ipOf, plan, victim } from '../../../checker/script-plan.ts';
@@ -230,24 +230,3 @@ describe("the watch after an upgrade's first step", () => {
     expect((await watch({ successor: crashing, recorded })).seconds).toBeGreaterThan(20);
   });
 });
-
-test.each([
-  ['no probe fails', true, Infinity, 15],
-  ['a probe fails', true, 9, 120],
-  ['the kubelet may drop its events', false, Infinity, 120],
-])(
-  "the old pods' probes get their time unless each has passed: %s",
-  async (_, isExact, failsAt, seconds) => {
-    const { context } = scripted({ successor: () => ({}) });
-    const nowS = () => context.clock.nowUs() / 1e6;
-    const clock = { ...context.clock };
-    clock.sleep = async (ms) => {
-      for (let slept = 0; slept < ms; slept += 1000)
-        await context.clock.sleep(1000, context.signal);
-    };
-    const list = async () => [{ reason: 'Unhealthy', count: nowS() < failsAt ? 4 : 5 }];
-    const provider = { traits: { imitatesKubernetes: isExact }, list };
-    await awaitProbes({ ...context, clock, provider }, 15_000, 120_000);
-    expect(nowS()).toBe(seconds);
-  },
-);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { InfrastructureError } from '../../../../src/model/errors.ts';
 import type { TopologyContext } from '../../../../src/run/context.ts';
-import { writeCanaries } from '../../../../src/run/evidence/audit.ts';
+import { readServices, writeCanaries } from '../../../../src/run/evidence/audit.ts';
 
 /** A run that may not write its keys ends before the fault. Method: an owner that refuses SET. */
 function plantRefused(word: string, user: string | null): Promise<void> {
@@ -11,6 +11,7 @@ function plantRefused(word: string, user: string | null): Promise<void> {
     setup: { user },
     signal: new AbortController().signal,
     clock: { nowUs: () => 0 },
+    state: {},
     recorder: {},
     topology: { ownerOf: () => ({ node: 'a', address: 'a:6379' }), seeds: () => [] },
     observer: { ask: async () => ({ ok: false, error }) },
@@ -37,4 +38,27 @@ test.each([
 
 test('leaves other refusals to the checks', async () => {
   await expect(plantRefused('OOM', null)).resolves.toBeUndefined();
+});
+
+test.each([
+  ['is missing after a whole recovery deadline', true, null, 0],
+  ['is missing after a recovery', false, null, 30],
+  ['is there but silent', true, { address: 'a:6379' }, 30],
+])('a final read from a master that %s waits its time', async (_, isUnrecovered, owner, waits) => {
+  let nowUs = 0;
+  const error = { class: 'timeout', message: 'no answer' };
+  const { askOwner, readDeadlineUs } = readServices({
+    state: { isUnrecovered },
+    clock: {
+      nowUs: () => nowUs,
+      sleep: async (ms) => {
+        nowUs += ms * 1000;
+      },
+    },
+    recorder: { events: [] },
+    topology: { ownerOf: () => owner },
+    observer: { ask: async () => ({ ok: false, error }) },
+  });
+  await askOwner('hits', ['GET', 'hits'], readDeadlineUs());
+  expect(nowUs / 1e6).toBe(waits);
 });
