@@ -42,16 +42,16 @@ const isOfWholeRun = ({ finding, rank }: SeenFailure): boolean =>
 
 /**
  * The rank of the last step about which the change's runs leave a question to a further run of this
- * side. Only a whole run of the change can decide a check of the whole run.
+ * side. A repeat after an undecided check may have to be the proof, so it gets all steps.
  */
 export function disputedRank(change: readonly Outcome[], side: Side): number {
-  const ranks = change
-    .flatMap(({ failures, gaps }) => [
-      ...failures,
-      ...gaps.filter((gap) => side === 'change' || !isOfWholeRun(gap)),
-    ])
-    .map((one) => (isOfWholeRun(one) ? Infinity : one.rank));
-  return ranks.length > 0 ? Math.max(1, ...ranks) : Infinity;
+  const gaps = change.flatMap((run) => run.gaps);
+  const failures = change.flatMap((run) => run.failures);
+  const isOpen = gaps.length > 0 || change.some(({ hasVerdict }) => !hasVerdict);
+  if (failures.length === 0 || failures.some(isOfWholeRun) || (side === 'change' && isOpen))
+    return Infinity;
+  const inSteps = [...failures, ...gaps.filter((gap) => !isOfWholeRun(gap))];
+  return Math.max(1, ...inSteps.map(({ rank }) => rank));
 }
 
 /** False for a run that was shortened to earlier steps. */

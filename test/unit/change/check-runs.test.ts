@@ -389,6 +389,15 @@ describe('a fresh install that fails', () => {
     expect([blocks, plans[2].faults.endsAtFailureFrom]).toEqual([true, endsAtFailureFrom]);
   });
 
+  test('beside a stall has a whole repeat, which can prove that only an old defect remains', async () => {
+    const stalled = outcome(old, { id: 'no-ghosts', verdict: 'inconclusive', doubt: 'stall' });
+    const { blocks, plans } = await check({
+      'fresh-install': [stalled, outcome(old)],
+      control: [outcome(old)],
+    });
+    expect([blocks, plans.some(({ faults }) => faults.endsAtFailureFrom)]).toEqual([false, false]);
+  });
+
   const unknown = outcome({ id: 'promotion' });
   // biome-ignore format: one case in each line
   test.each([
