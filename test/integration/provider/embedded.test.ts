@@ -583,8 +583,8 @@ test.each([
     [pod(name, { name, image: 'oliver006/redis_exporter:v1', ...given })],
     signal,
   );
-  const line = new RegExp(`^not tested: container ${name}, .*${why}`);
-  await vi.waitUntil(() => provider.environment().fidelity.some((one) => line.test(one)), 60_000);
+  const line = new RegExp(`^container ${name}, .*${why}`);
+  await vi.waitUntil(() => provider.environment().gaps?.some((one) => line.test(one)), 60_000);
   const { containerStatuses } = await statusOf(name, (one) => one.containerStatuses?.[0]?.ready);
   expect(containerStatuses).toMatchObject([{ restartCount: 0, state: { running: {} } }]);
 });

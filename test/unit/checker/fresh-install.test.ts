@@ -10,6 +10,7 @@ import { compareSettings, type SettingSides } from '../../../src/expectations/ke
 import { untestedHookRemarks } from '../../../src/kube/helm/chart-hooks.ts';
 import { type ServerSettings, secretValues } from '../../../src/model/event/settings.ts';
 import type { EventBody, RunEvent } from '../../../src/model/event.ts';
+import { remarkTexts } from '../../../src/model/remark.ts';
 import { topologyOf } from '../../../src/topology/catalogue.ts';
 import { scriptRun } from './script.ts';
 import { at, indexedFault, runIndexOf } from './small-index.ts';
@@ -122,7 +123,7 @@ describe('settings-applied', () => {
       kind: 'ConfigMap',
       metadata: { name: 'conf', annotations: { 'helm.sh/hook': 'pre-upgrade' } },
     };
-    const untried = [...untestedHookRemarks([hook], [])];
+    const untried = remarkTexts(untestedHookRemarks([hook], []));
     expect(judge(sidesOf('hz', '10', '10', '20'), true, untried)).toEqual({
       verdict: 'pass',
       warning: expect.stringMatching(/hz is still 10 .*ConfigMap conf/),

@@ -5,6 +5,7 @@ import { snapshotOf } from '../../../src/init/snapshot/snapshot.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { snapshotRemarks, uncheckedChanges } from '../../../src/kube/snapshot-annotations.ts';
 import type { KubeObject } from '../../../src/model/kube/kube-object.ts';
+import { remarkTexts } from '../../../src/model/remark.ts';
 import { spelledPasswords } from '../../../src/source/login/candidates.ts';
 import { unknownValues } from '../../support/unknown-values.ts';
 import { object, service, workload } from '../cli/searched-repository.ts';
@@ -90,7 +91,7 @@ test.each(seeds)('no unknown value of a sidecar or a client is left, seed %i', (
     expect.arrayContaining(['Deployment/web', 'ConfigMap/web-files']),
   );
   expect(snapshot.standIns.join('\n')).toMatch(/Deployment web: .*app\.env\.X.*app\.args/);
-  expect(snapshotRemarks(snapshot.objects).join()).toMatch(
+  expect(remarkTexts(snapshotRemarks(snapshot.objects)).join()).toMatch(
     /first in StatefulSet kv, backup in StatefulSet kv/,
   );
 });

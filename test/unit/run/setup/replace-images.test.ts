@@ -150,7 +150,7 @@ describe('on embedded', () => {
     }));
     const run = await deploy([workload('redis:7.0', 'kv', {}, {}, sidecars)], { name: 'embedded' });
     expect(run.images).toEqual(['redis:7.0', ...kept]);
-    expect(run.fidelity).toEqual([expect.stringMatching(/^not tested: exporter c0 .* left out/)]);
+    expect(run.gaps).toEqual([expect.stringMatching(/^exporter c0 .* left out/)]);
   });
 });
 
