@@ -202,6 +202,7 @@ harmless:
   - {commit: 7be05561, chart: cloudpirates-redis, values: *sentinel, crash: false, change: The start script ends with exec.}
   - {commit: ac882502, chart: cloudpirates-valkey, values: *sentinel, crash: false, change: The start scripts allow for IPv6.}
   - {commit: cfe2165016, chart: bitnami-redis, values: *bitnami, change: Probes and hooks run in Bash.}
+  - {commit: e3296a8314, chart: bitnami-redis, values: *bitnami, change: A new release of the chart corrects a probe for TLS.}
   - {commit: 0975a0d, chart: dandydeveloper-redis-ha, values: {replicas: 3}, crash: false, change: The scripts need neither hostname nor pidof.}
 
 # Harmless commits for `--held-out`, from sources that supply none of those above.

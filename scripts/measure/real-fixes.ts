@@ -106,7 +106,7 @@ function prepare(clones: string, one: Commit, dir: string, cli: string): void {
 
 /** A check that blocks exits with 1. One that ends without a result leaves only its log. */
 function check(dir: string, cli: string, flags: readonly string[]): Promise<void> {
-  const words = [cli, 'run', planPath, '--base', '../base', '--json', '--jobs', '1', ...flags];
+  const words = [cli, 'run', planPath, '--base', '../base', '--json', ...flags];
   const options = { cwd: join(dir, 'change'), timeout: checkDeadlineMs, maxBuffer: 1e9 };
   return new Promise((done) => {
     execFile(process.execPath, words, options, (_, stdout, stderr) => {
@@ -268,6 +268,9 @@ export async function measureRealFixes(args: string[]): Promise<number> {
     return 64;
   }
   const [keep, cli] = [resolve(values.keep), resolve(values.cli)];
+  const given = args.slice(end + 1);
+  // Checks that share the machine cannot each have all of it.
+  const flags = values.jobs === '1' || given.includes('--jobs') ? given : ['--jobs', '1', ...given];
   const queue = all.filter(
     ({ commit }) => positionals.length === 0 || positionals.includes(commit),
   );
@@ -276,7 +279,7 @@ export async function measureRealFixes(args: string[]): Promise<number> {
       const dir = join(keep, one.commit);
       if (!values.again) {
         prepare(resolve(values.clones ?? ''), one, dir, cli);
-        await checkPastLint(one, dir, cli, args.slice(end + 1));
+        await checkPastLint(one, dir, cli, flags);
       } else if (existsSync(join(dir, 'change/report/report.json'))) await checkAgain(dir);
     }
   };
