@@ -82,7 +82,7 @@ export async function checkChange(
       blocks: block !== null,
       failures,
       notes,
-      curedFacts: [...state.curedFacts],
+      curedFacts: [...state.curedFacts.difference(state.seenInChange)],
     };
     // Lint alone shows only that a change is worse.
     const isJudged = block?.isBlamed || state.runs.length > 0 || (whyRun === null && !isUntested);

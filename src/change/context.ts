@@ -62,6 +62,14 @@ export class ChangeState {
   readonly curedFacts = new Set<string>();
   readonly warningsOfBase = new Set<string>();
 
+  /** The rules and causes that the change's fresh install has shown, which it therefore has not cured. */
+  get seenInChange(): ReadonlySet<string> {
+    const { warnings = [], checks = [] } = this.fresh?.report ?? {};
+    return new Set(
+      [...warnings, ...checks.flatMap(({ cause }) => cause ?? [])].map(({ id }) => id),
+    );
+  }
+
   copy(): ChangeState {
     const { failures, runs, notes, curedFacts, warningsOfBase } = this;
     return Object.assign(new ChangeState(), this, {

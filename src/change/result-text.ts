@@ -31,6 +31,7 @@ const maxOpenWords = 250;
 export const stageNames = {
   'fresh-install': 'Fresh install',
   upgrade: 'Upgrade from the base',
+  'hidden-step': 'Fault behind an old failure',
   'hard-start': 'Hard start',
 };
 

@@ -88,7 +88,10 @@ export interface Regression {
   readonly kind:
     | 'handover-gone'
     | 'grace-used-up'
+    | 'hook-fails'
     | 'outage-longer'
+    | 'loss-larger'
+    | 'safeguard-removed'
     | 'rule-broken'
     | 'further-symptom';
   /** With `rule-broken`: the lint rule. */
@@ -96,6 +99,8 @@ export interface Regression {
   readonly message: string;
   /** Whether noise cannot explain it. */
   readonly isSure: boolean;
+  /** Timing can decide it, so it counts only as often repeated as a failed check. */
+  readonly needsRepeats?: true;
   /** The changed line that most likely causes it. */
   readonly place?: Place;
 }
@@ -110,7 +115,7 @@ export interface ChangeLint extends LintResult {
 }
 
 export interface ChangeRun {
-  readonly stage: 'fresh-install' | 'upgrade' | 'hard-start';
+  readonly stage: 'fresh-install' | 'upgrade' | 'hidden-step' | 'hard-start';
   readonly reportDir: string;
   /** Without what is waived or the base's fault. The stored report keeps the run's own verdict. */
   readonly report: Report;

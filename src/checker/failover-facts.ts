@@ -1,6 +1,7 @@
 /** What a run shows of its failover, for the comparison of a change with its base. */
 
 import { reportedPersistence } from '../model/directives.ts';
+import type { ServerProfileEvent } from '../model/event/profile.ts';
 import { defaultFault, type FaultTarget, upgradeFault } from '../model/fault.ts';
 import { firstAttemptOf } from '../model/fault-step.ts';
 import type { Report } from '../model/report.ts';
@@ -18,6 +19,7 @@ export interface Stop {
   readonly isHandover: boolean | null;
   /** What ran to the end of the grace period; null if the pod had none to speak of. */
   readonly overGrace: readonly string[] | null;
+  readonly hasFailedHook: boolean;
 }
 
 export interface FailoverFacts {
@@ -26,6 +28,12 @@ export interface FailoverFacts {
   readonly outageMs: number | null;
   /** Null unless a replica can take over, after a known timeout. */
   readonly timers: { readonly timeoutMs: number; readonly predictedMs: number } | null;
+  /** Whether a replica takes over. If none does, clients wait until the master's pod is ready again. */
+  readonly elects: boolean;
+  /** The settings of each master before the first fault. */
+  readonly masters: readonly ServerProfileEvent['settings'][];
+  /** Whether any server is a replica. */
+  readonly hasReplicas: boolean;
   /** Null if no server reported its settings. */
   readonly brokenRules: readonly SettingFinding[] | null;
   /** The rules that cannot apply, because the set-up lacks Sentinels or replicas. */
@@ -53,6 +61,9 @@ export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts 
       isHandover:
         record.name === defaultFault && run.timing.promotion ? record.handover === true : null,
       overGrace: overGrace(run, fault, record.target),
+      hasFailedHook: ofKind(run.events, 'hook-failed').some(
+        ({ faultId, pod }) => faultId === fault.id && pod === record.target.pod,
+      ),
     }),
   );
   const timed = deletions.findLast(({ fault }) => fault.held) ?? deletions.at(-1);
@@ -65,6 +76,11 @@ export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts 
     outageMs: timed ? outageMs(run, timed.fault) : null,
     timers:
       promotion && run.timingKnown ? { timeoutMs: silenceMs, predictedMs: promotion.highMs } : null,
+    elects: promotion !== null,
+    masters: profiles.flatMap(({ faultId, stage, master, settings }) =>
+      faultId === profiles[0]?.faultId && stage === 'before' && master ? settings : [],
+    ),
+    hasReplicas: profiles.some(({ master }) => !master),
     keepsData: profiles.some(
       ({ faultId, master, container, settings }) =>
         faultId === profiles[0]?.faultId &&

@@ -21,6 +21,7 @@ const lowered = [
   'data-folder-changed',
   'appendonly-switched-on',
   'appendonly-switched-off',
+  'destructive-command-added',
 ];
 
 /** The result for a plan with `loss: any`. `applies` limits that to some findings. */

@@ -15,6 +15,8 @@ export interface LintFinding {
   readonly confirm: string;
   /** For a client, a directive or an advisory rule, in a comparison: whether the first release lacks it. */
   readonly isNew?: boolean;
+  /** The namespace that a client's host newly names, and that no object of the release has. */
+  readonly unknownNamespace?: string;
   /** With a base: an error of a server that the base has too. */
   readonly isOldError?: true;
 }

@@ -38,7 +38,7 @@ export function isSameFailure(one: Failure, other: Failure): boolean {
 }
 
 /** Repeats of one fault have one name, and so are one step. */
-function stepName(step: FaultStep): string {
+export function stepName(step: FaultStep): string {
   const target = step.target ? ` of ${targetText(step.target)}` : '';
   if (isAimed(step)) return `${step.fault}${target} with a return during the election`;
   const isPlain = step.fault === defaultFault && step.hold === 'none';

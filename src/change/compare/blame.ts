@@ -47,7 +47,7 @@ interface Sides {
 }
 
 /** A race of any probability p passes both tests in at most p²(1 − p)³ of all checks, or 3.5 %. */
-const runsNeeded = { change: 2, base: 3 };
+export const runsNeeded = { change: 2, base: 3 };
 
 /** @param control the runs of the base; null if it cannot serve as a control */
 export function blame(change: readonly Outcome[], control: readonly Outcome[] | null): Decision {

@@ -1,7 +1,7 @@
 /** Why a pull request may change a run although the plan and the set-up look the same. */
 
 import { glob, readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { filesSet } from '../../kube/helm/chart-values.ts';
 import type { Plan } from '../../model/plan.ts';
 import { planField } from '../../plan/fields.ts';
@@ -84,6 +84,19 @@ export async function doubtOfMove(base: string): Promise<string | null> {
       return `, but this change removes ${file}, which may have held it; ${advice}`;
   }
   return null;
+}
+
+/** Whether any file of the working folder declares or uses this namespace, or a folder is named so. */
+export async function knowsNamespace(name: string): Promise<boolean> {
+  const named = new RegExp(
+    `name(space)?["']?\\s*[:=]\\s*["']?${RegExp.escape(name)}(?![\\w.-])`,
+    'i',
+  );
+  for await (const file of glob('**/*.{yml,yaml,json,tf}', { exclude: ['**/node_modules'] })) {
+    if (dirname(file).split(sep).includes(name)) return true;
+    if ((await pathKind(file)) === 'file' && named.test(await readFile(file, 'utf8'))) return true;
+  }
+  return false;
 }
 
 function pathsOf({ setup }: Plan): readonly string[] {

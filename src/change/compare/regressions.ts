@@ -1,11 +1,15 @@
-/** How a change makes the failover worse than its base's. Measured seconds decide nothing. Pure. */
+/** The direction of harm of each fact that `steady-facts.ts` compares. Measured seconds decide nothing. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 import type { FailoverFacts, Stop } from '../../checker/failover-facts.ts';
-import { containersIn } from '../../kube/resolved/containers.ts';
+import { containersIn, keepsRunning } from '../../kube/resolved/containers.ts';
 import { podSpecOf } from '../../kube/resolved/objects.ts';
+import { directiveValue } from '../../model/directives.ts';
 import { formatMs } from '../../model/duration.ts';
+import { asMap, type JsonMap } from '../../model/json-value.ts';
 import type { AssertPlan } from '../../model/plan.ts';
+import { type AllowedLoss, allowedLossText, lossAllowedBy } from '../../model/save-rules.ts';
 import { lossRuleIds } from '../../model/setting-rules.ts';
+import { selects } from '../../source/parts/redis-service.ts';
 import { serversOf } from '../../source/server/server.ts';
 import type { Source } from '../../source/source.ts';
 import type { Difference, Regression } from '../result.ts';
@@ -17,65 +21,66 @@ export interface FailoverSide {
   readonly assert: AssertPlan;
 }
 
-/** A predicted outage must grow by more than this share, and by at least this time. */
-const maxGrowth = { share: 0.5, ms: 5000 };
+/** Both sides, and the edits between them. */
+type Sides = readonly [base: FailoverSide, head: FailoverSide, differences: readonly Difference[]];
 
-export function regressionsOf(
-  base: FailoverSide,
-  head: FailoverSide,
-  differences: readonly Difference[],
-): readonly Regression[] {
-  return [
-    ...worseStops(base, head, differences),
-    ...longerOutage(base, head, differences),
-    ...newlyBrokenRules(base, head),
-    ...furtherSymptoms(base.facts, head.facts),
-  ];
+/** Finds how a fact is worse with the change. */
+export type Comparer = (...sides: Sides) => readonly Regression[];
+
+/** A predicted outage or an allowed loss must grow by more than half, and by at least 5 s. */
+function hasGrown(oldMs: number, nowMs: number): boolean {
+  return nowMs - oldMs >= 5000 && nowMs > 1.5 * oldMs;
 }
 
-/** A hook may fail by chance, so the two sides must differ in every deletion and in their files. */
-function worseStops(
-  base: FailoverSide,
-  head: FailoverSide,
-  differences: readonly Difference[],
-): readonly Regression[] {
-  const [old, now] = [stopInputs(base.source), stopInputs(head.source)];
-  const isEdited = !isDeepStrictEqual(old, now);
-  const names = [...old.scripts, ...now.scripts].map(([key]) => key);
-  const edits = differences.filter(
-    ({ field }) =>
-      names.some((name) => field.endsWith(name)) ||
-      field.split(/[. ]/).some((word) => stopFields.includes(word)),
-  );
-  const place = (edits.find(({ field }) => field.includes('lifecycle')) ?? edits[0])?.place;
-  const compare = (
-    kind: Regression['kind'],
-    what: string,
-    isBad: (stop: Stop) => boolean | null,
-  ) => {
+/** A stop may go wrong by chance, so the two sides must differ in every deletion and in their files. */
+function inEveryStop(
+  kind: Regression['kind'],
+  isBad: (stop: Stop) => boolean | null,
+  what: (stops: readonly Stop[]) => string,
+  more: Pick<Regression, 'needsRepeats'> = {},
+): Comparer {
+  return (base, head, differences) => {
     const [before = [], after = []] = [base, head].map(({ facts }) =>
       facts.stops.flatMap((stop) => isBad(stop) ?? []),
     );
     const bad = after.filter(Boolean).length;
     if (before.length === 0 || before.includes(true) || bad === 0) return [];
+    const [old, now] = [stopInputs(base.source), stopInputs(head.source)];
+    const isEdited = !isDeepStrictEqual(old, now);
+    const names = [...old.scripts, ...now.scripts].map(([key]) => key);
+    const edits = differences.filter(
+      ({ field }) =>
+        names.some((name) => field.endsWith(name)) ||
+        field.split(/[. ]/).some((word) => stopFields.includes(word)),
+    );
+    const place = (edits.find(({ field }) => field.includes('lifecycle')) ?? edits[0])?.place;
     const edited = isEdited
       ? ''
       : "; the change edits no command, hook, script, image or grace period of the servers' pods";
-    const message = `${what} in ${bad} of ${after.length} deletions of the master, against 0 of ${before.length} in the base${edited}`;
-    return [{ kind, message, isSure: isEdited && bad === after.length, ...(place && { place }) }];
+    const message = `${what(head.facts.stops)} in ${bad} of ${after.length} deletions of the master, against 0 of ${before.length} in the base${edited}`;
+    const isSure = isEdited && bad === after.length;
+    return [{ kind, message, isSure, ...more, ...(place && { place }) }];
   };
-  const slow = head.facts.stops.flatMap(({ overGrace }) => overGrace ?? [])[0];
-  return [
-    ...compare('handover-gone', 'the handover is gone', ({ isHandover }) =>
-      isHandover === null ? null : !isHandover,
-    ),
-    ...compare(
-      'grace-used-up',
-      `${slow} uses up its grace period`,
-      ({ overGrace }) => overGrace && overGrace.length > 0,
-    ),
-  ];
 }
+
+export const handoverGone = inEveryStop(
+  'handover-gone',
+  ({ isHandover }) => (isHandover === null ? null : !isHandover),
+  () => 'the handover is gone',
+);
+
+export const graceUsedUp = inEveryStop(
+  'grace-used-up',
+  ({ overGrace }) => overGrace && overGrace.length > 0,
+  (stops) => `${stops.flatMap(({ overGrace }) => overGrace ?? [])[0]} uses up its grace period`,
+);
+
+export const hookFails = inEveryStop(
+  'hook-fails',
+  ({ hasFailedHook }) => hasFailedHook,
+  () => 'a preStop hook fails',
+  { needsRepeats: true },
+);
 
 const stopFields = ['command', 'args', 'lifecycle', 'image', 'terminationGracePeriodSeconds'];
 
@@ -93,15 +98,9 @@ function stopInputs({ objects }: FailoverSide['source']) {
   };
 }
 
-function longerOutage(
-  base: FailoverSide,
-  head: FailoverSide,
-  differences: readonly Difference[],
-): readonly Regression[] {
+export function slowerDetection(...[base, head, differences]: Sides): readonly Regression[] {
   const [old, now] = [base.facts.timers, head.facts.timers];
-  if (!old || !now || now.predictedMs <= (base.assert.outageBudgetMs ?? 0)) return [];
-  const growthMs = now.predictedMs - old.predictedMs;
-  if (growthMs < maxGrowth.ms || growthMs <= maxGrowth.share * old.predictedMs) return [];
+  if (!old || !now || !isLongerOutage(base, old.predictedMs, now.predictedMs)) return [];
   const has = (text: string | null, ms: number) => text?.split(/\D+/).includes(String(ms));
   const { place } =
     differences.find(({ after }) => has(after, now.timeoutMs)) ??
@@ -111,7 +110,107 @@ function longerOutage(
   return [{ kind: 'outage-longer', message, isSure: true, ...(place && { place }) }];
 }
 
-function newlyBrokenRules(base: FailoverSide, head: FailoverSide): readonly Regression[] {
+function isLongerOutage({ assert }: FailoverSide, oldMs: number, nowMs: number): boolean {
+  return nowMs > (assert.outageBudgetMs ?? 0) && hasGrown(oldMs, nowMs);
+}
+
+/** A pod with little data is replaced and started in about this time, ms. */
+const restartMs = 2000;
+
+/** Only the probes that both sides have count, because adding one must not block. */
+export function laterReadiness(...[base, head, differences]: Sides): readonly Regression[] {
+  if (base.facts.elects || head.facts.elects) return [];
+  const before = awaitedContainers(base.source);
+  const pairs = [...awaitedContainers(head.source)].flatMap(([key, now]) => {
+    const old = before.get(key);
+    return old ? [[readyAfterMs(old, now), readyAfterMs(now, old)] as const] : [];
+  });
+  const [oldMs = 0, nowMs = 0] = [0, 1].map(
+    (side) => restartMs + Math.max(0, ...pairs.map((pair) => pair[side] ?? 0)),
+  );
+  if (!isLongerOutage(base, oldMs, nowMs)) return [];
+  const { place } = differences.find(({ field }) => /(readiness|startup)Probe/.test(field)) ?? {};
+  const message = `the predicted outage for a restart of the master grows from ${formatMs(oldMs)} to ${formatMs(nowMs)}, because clients wait for its probes`;
+  return [{ kind: 'outage-longer', message, isSure: true, ...(place && { place }) }];
+}
+
+/** The containers of the servers' pods, unless every Service leads to a pod that is not ready. */
+function awaitedContainers({ objects }: FailoverSide['source']): ReadonlyMap<string, JsonMap> {
+  const waiting = objects.filter(
+    ({ kind, spec }) => kind === 'Service' && asMap(spec).publishNotReadyAddresses !== true,
+  );
+  const workloads = serversOf(objects)
+    .filter((server) => server.kind === 'data')
+    .map(({ workload }) => workload)
+    .filter((workload) => waiting.some((service) => selects(service, workload)));
+  return new Map(
+    workloads.flatMap((workload) =>
+      containersIn(workload)
+        .filter(keepsRunning)
+        .map(({ name, spec }) => [`${workload.metadata.name}/${name}`, spec] as const),
+    ),
+  );
+}
+
+/** On average, a probe first meets a ready server half a period after its delay. */
+function readyAfterMs(container: JsonMap, other: JsonMap): number {
+  const seconds = ['startupProbe', 'readinessProbe'].map((name) => {
+    if (!container[name] || !other[name]) return 0;
+    const { initialDelaySeconds, periodSeconds, successThreshold } = asMap(container[name]);
+    const periods = (Number(successThreshold) || 1) - 0.5;
+    return (Number(initialDelaySeconds) || 0) + periods * (Number(periodSeconds) || 10);
+  });
+  return 1000 * Math.max(...seconds);
+}
+
+/** A replica has the writes that the snapshot lacks, so only a server without one is compared. */
+export function largerLoss(...[base, head, differences]: Sides): readonly Regression[] {
+  const [old, now] = [base, head].map(({ facts: { masters, hasReplicas } }) => {
+    const [{ appendonly, save } = {}] = masters;
+    const isBySnapshot = !hasReplicas && directiveValue('appendonly', appendonly) === false;
+    return isBySnapshot && save ? lossAllowedBy(save) : null;
+  });
+  if (!old || !now || !base.facts.keepsData || base.assert.loss === 'any') return [];
+  const allowedMs = (rules: readonly AllowedLoss[], unsaved: number): number =>
+    1000 * (rules.findLast(({ changes }) => changes <= unsaved)?.seconds ?? Infinity);
+  const isLarger = [...old, ...now].some(({ changes }) =>
+    hasGrown(allowedMs(old, changes), allowedMs(now, changes)),
+  );
+  if (!isLarger) return [];
+  const message = `a crash may now lose ${allowedLossText(now)}; the base's save rules allow ${allowedLossText(old)}`;
+  return [{ kind: 'loss-larger', message, ...blamedOnSettings(differences) }];
+}
+
+/** The running servers show what a Secret or a script hides from lint. */
+export function lostSafeguards(...[base, head, differences]: Sides): readonly Regression[] {
+  if (base.assert.loss === 'any') return [];
+  const safeguards = [
+    ['appendonly', 'the append-only file'],
+    ['min-replicas-to-write', 'the write fence'],
+  ] as const;
+  return safeguards.flatMap(([name, text]) => {
+    const [old = [], now = []] = [base, head].map(({ facts }) =>
+      facts.masters.map((settings) => directiveValue(name, settings[name])),
+    );
+    const isLost =
+      old.length > 0 &&
+      now.length > 0 &&
+      old.every(Boolean) &&
+      now.every((value) => value === false || value === 0);
+    const message = `the masters now run without ${text} (${name}), so a later failure can lose writes that the base would keep`;
+    return isLost ? { kind: 'safeguard-removed', message, ...blamedOnSettings(differences) } : [];
+  });
+}
+
+/** A new image may only have other defaults, which a stand-in on embedded does not even share. */
+function blamedOnSettings(
+  differences: readonly Difference[],
+): Pick<Regression, 'isSure' | 'place'> {
+  const edit = differences.find(({ field }) => !/\bimage$|\b(labels|annotations)\./.test(field));
+  return { isSure: edit !== undefined, ...(edit && { place: edit.place }) };
+}
+
+export function newlyBrokenRules(base: FailoverSide, head: FailoverSide): readonly Regression[] {
   const old = base.facts.brokenRules?.map(({ id }) => id);
   if (!old) return [];
   const allowed = [
@@ -131,7 +230,10 @@ function newlyBrokenRules(base: FailoverSide, head: FailoverSide): readonly Regr
 }
 
 /** An old failure may hide a second defect with the same cause. */
-function furtherSymptoms(base: FailoverFacts, head: FailoverFacts): readonly Regression[] {
+export function furtherSymptoms(
+  { facts: base }: FailoverSide,
+  { facts: head }: FailoverSide,
+): readonly Regression[] {
   const old = [...base.symptoms.values()].flatMap((byKind) => [...byKind.keys()]);
   const isSure = !base.hasMissedReturn || head.hasMissedReturn;
   return [...head.symptoms].flatMap(([id, byKind]) => {

@@ -1,14 +1,11 @@
 /** Puts a fresh install of the change through the plan's faults, and the base through the same. */
 
-import { type FaultList, type FaultStep, sentinelStep, withList } from '../../model/fault-step.ts';
-import type { KubeObject } from '../../model/kube/kube-object.ts';
+import { type FaultList, withList } from '../../model/fault-step.ts';
 import { checkIds } from '../../model/verdict/checks.ts';
 import type { Assumed } from '../../run/run-options.ts';
-import { type Server, serversOf } from '../../source/server/server.ts';
-import type { Source } from '../../source/source.ts';
-import { listUpTo, stepNames, stepsOfList } from '../../trials/failures.ts';
+import { listUpTo, stepsOfList } from '../../trials/failures.ts';
 import type { Trial } from '../../trials/trial.ts';
-import { basePlan, ofBase } from '../base/base-run.ts';
+import { ofBase } from '../base/base-run.ts';
 import type { Block, RunningContext } from '../context.ts';
 import {
   type Attempts,
@@ -19,6 +16,7 @@ import {
   numbered,
 } from './experiment.ts';
 import { factsOf } from './failover-step.ts';
+import { basePlanWith } from './listed-runs.ts';
 import { findingsWithLossAllowed } from './reviewed-report.ts';
 import { applyWaivers, type Ruling } from './waivers.ts';
 
@@ -44,7 +42,6 @@ export async function installStep(
   state.fresh = first;
   const objection = first.failure === null && context.objectTo?.(first);
   const { faultList } = first.report;
-  const stepOf = stepsOfList(faultList);
   const { block, trial, baseFailsAt } = await judgeExperiment(
     {
       stage: 'fresh-install',
@@ -79,27 +76,21 @@ export async function installStep(
   );
   state.fresh = trial;
   state.baseFailsAt = baseFailsAt;
-  const reached = trial.report.faults.map(({ id }) => stepOf(id)?.rank ?? 0);
-  const end = trial.report.verdict !== 'pass' ? Math.max(0, ...reached) : Infinity;
-  const unreached = stepNames(faultList).slice(Math.min(baseFailsAt, end));
-  const ending = trial.report.verdict === 'inconclusive' ? 'an undecided check' : 'a failure';
-  if (!block && unreached.length > 0)
-    state.notTested(`nothing can block in ${unreached.join('; ')}, because ${ending} comes first`);
   return block ?? (objection ? { reason: objection, waysThrough: [] } : null);
 }
 
 function controlOf(context: RunningContext, faultList: FaultList): Attempts {
-  const { plan, change } = context;
   return (number, disputed) => {
-    const own = basePlan(context);
     const part = number > 1 ? listUpTo(faultList, disputed) : faultList;
-    const list = listForBase(part, change.base.source, change.head.source);
     // A further run is for a failure that the first lacks, so no old failure may end it before that.
-    const keepGoing = number > 1 || (plan.faults.keepGoing ?? false);
-    const faults = { ...withList(plan.faults, list), claims: own.faults.claims, keepGoing };
+    const keepGoing = number > 1 || (context.plan.faults.keepGoing ?? false);
     const purpose = 'the base, to see whether it fails too';
     return {
-      ...ofBase(context, { name: numbered('base', number), purpose }, { ...own, faults }),
+      ...ofBase(
+        context,
+        { name: numbered('base', number), purpose },
+        basePlanWith(context, part, keepGoing),
+      ),
       ...(part.steps.length < faultList.steps.length && { lastRank: disputed }),
     };
   };
@@ -113,27 +104,4 @@ export function rulingOnInstall(trial: Trial, { linted }: ExperimentContext): Ru
     untestable: [],
     withLossAllowed: () => findingsWithLossAllowed(trial),
   });
-}
-
-/** The change's list, as far as the base can meet it on equal terms. */
-export function listForBase(given: FaultList, base: Source, head: Source): FaultList {
-  const [old, now] = [serversOf(base.objects), serversOf(head.objects)];
-  const list = withoutLoneSentinel(given, old);
-  const pods = (servers: readonly Server[]): number =>
-    servers.reduce((sum, { replicas }) => sum + (replicas ?? Infinity), 0);
-  // A lone server may return to its snapshot. A first replica ends that allowance, and adds no loss.
-  return pods(old) === 1 && pods(now) > 1
-    ? { ...list, steps: list.steps.map((step) => ({ ...step, crash: false })) }
-    : list;
-}
-
-/** A base whose Sentinels have no pods of their own meets the other faults. */
-function withoutLoneSentinel(list: FaultList, servers: readonly Server[]): FaultList {
-  const hasData = (workload: KubeObject): boolean =>
-    servers.some((one) => one.workload === workload && one.kind === 'data');
-  // An operator's pods are in no file.
-  if (servers.length === 0 || !servers.every(({ workload }) => hasData(workload))) return list;
-  const isOfSentinel = ({ fault, byDefault }: FaultStep) =>
-    byDefault && fault === sentinelStep.fault;
-  return { ...list, steps: list.steps.filter((step) => !isOfSentinel(step)) };
 }

@@ -8,7 +8,9 @@ import { findingsOfBase } from '../../lint/old-errors.ts';
 import type { LintFinding, LintResult } from '../../lint/result.ts';
 import { UsageError } from '../../model/errors.ts';
 import { allObjects } from '../../source/select/left-out.ts';
+import { type Server, serversOf } from '../../source/server/server.ts';
 import type { Change, Side } from '../change.ts';
+import { knowsNamespace } from '../compare/doubts.ts';
 import { unselectedChanges } from '../compare/second-redis.ts';
 import type { Block, ChangeContext, ChangeState } from '../context.ts';
 import type { ChangeFinding, ChangeLint } from '../result.ts';
@@ -49,7 +51,9 @@ export async function lintChange(
     ? await lintSource(head.forLint, old.forLint, signal, counts)
     : await lintSource(head.forLint, null, signal).catch(skipped);
   if (whole === null) return null;
-  const result = old ? withoutExpired(withPlanEntries(whole, head), head, old, state) : whole;
+  const result = old
+    ? withoutExpired(withPlanEntries(await withMoves(whole), head), head, old, state)
+    : whole;
   const ofBase =
     old && whyRun !== null ? findingsOfBase(old.forLint.read, old.forLint.plan.setup.selector) : [];
   const alsoSaidBy: Readonly<Record<string, readonly string[]>> = saidBy;
@@ -63,7 +67,8 @@ export async function lintChange(
       : ofBase.some(({ id, severity }) => id === one.id && severity === one.severity),
   }));
   const remaining = [...result.findings, ...result.suppressed].map(({ id }) => id);
-  for (const { id, severity } of ofBase)
+  // A rule is silent about a setting that it cannot read, so hiding one cures nothing.
+  for (const { id, severity } of old && !hidesSetting(old, head) ? ofBase : [])
     if (severity === 'error' && !remaining.includes(id)) state.curedFacts.add(id);
   return {
     result: { ...result, findings },
@@ -76,6 +81,30 @@ function isHarm(finding: LintFinding): boolean {
   return finding.severity === 'error' && isComparison(finding);
 }
 
+/** A client may move to a Redis that the repository deploys elsewhere. */
+async function withMoves(result: LintResult): Promise<LintResult> {
+  const findings = result.findings.map(async (one): Promise<LintFinding> => {
+    const isMove = one.unknownNamespace && (await knowsNamespace(one.unknownNamespace));
+    return isMove ? { ...one, severity: 'warning' } : one;
+  });
+  return { ...result, findings: await Promise.all(findings) };
+}
+
+/** Whether lint can read less of the change's servers than of the base's. */
+function hidesSetting(base: Side, head: Side): boolean {
+  const [old, now] = [serversOf(base.source.objects), serversOf(head.source.objects)];
+  const names = new Set(
+    [...old, ...now].flatMap(({ settings }) => settings.directives.map(({ name }) => name)),
+  );
+  const hiddenIn = (servers: readonly Server[]): number =>
+    servers
+      .flatMap((server) => [...names].map((name) => server.setting(name)))
+      .filter((one) => one.state === 'hidden' || (one.state === 'set' && one.words.includes(null)))
+      .length;
+  const isOpaque = ({ settings }: Server): boolean => settings.isOpaque;
+  return hiddenIn(now) > hiddenIn(old) || (now.some(isOpaque) && !old.some(isOpaque));
+}
+
 function withPlanEntries(result: LintResult, head: Side): LintResult {
   const isNamed = ({ id }: LintFinding) => entriesOfPlan(head).some((one) => one.id === id);
   return {
@@ -85,7 +114,10 @@ function withPlanEntries(result: LintResult, head: Side): LintResult {
   };
 }
 
-/** The suppression of a comparing rule ends with its merge. That of a client's rule is for good. */
+/**
+ * The suppression of a comparing rule ends with its merge. That of a client's rule is for good, but
+ * covers no error that is newer than it.
+ */
 function withoutExpired(
   result: LintResult,
   head: Side,
@@ -100,20 +132,16 @@ function withoutExpired(
       ({ id }) => id === finding.id,
     );
   });
-  const expired = stale.filter((one) => !isOfClient(one));
-  for (const id of new Set(expired.map((one) => one.id)))
-    state.warn('old waiver', `the base already has ${id}, so that entry no longer counts`);
   const renewed = newWaivers(
     entriesOf(head),
     entriesOf(base),
     stale.map(({ id }) => id),
   );
-  for (const { id, message } of stale.filter(isOfClient).filter(isHarm)) {
-    if (renewed.some((one) => one.id === id)) continue;
-    state.notTested(
-      `${message}. Lint would fail this change, but the base already suppresses ${id}; remove that entry, or give it a new reason`,
-    );
-  }
+  const expired = stale.filter(
+    (one) => !isOfClient(one) || (isHarm(one) && !renewed.some(({ id }) => id === one.id)),
+  );
+  for (const id of new Set(expired.map((one) => one.id)))
+    state.warn('old waiver', `the base already has ${id}, so that entry no longer counts`);
   return {
     ...result,
     findings: [...expired, ...result.findings],

@@ -18,6 +18,7 @@ import type { Difference } from '../result.ts';
 import { type ExperimentContext, tentative } from './experiment.ts';
 import { failoverStep } from './failover-step.ts';
 import { type HardStarts, hardStartsStep } from './hard-starts-step.ts';
+import { hiddenStepsStep } from './hidden-steps.ts';
 import { installStep } from './install-step.ts';
 import { gateUnrefutedErrors, type LintedChange } from './lint-change.ts';
 import { routesStep } from './routes-step.ts';
@@ -103,7 +104,15 @@ export async function runSteps(given: StepContext): Promise<Block | null> {
   const context: StepContext = { ...given, steadyBlock: () => steadyBlock(given) };
   const steady = async (own: StepContext) => (await own.steadyBlock?.()) ?? null;
   // Unless a failure has had the base run, only the upgrade shows the base's failover.
-  const steps = [testFreshInstall, steady, testRoutes, testUpgrade, steady, testHardStarts];
+  const steps = [
+    testFreshInstall,
+    steady,
+    testRoutes,
+    testUpgrade,
+    steady,
+    testHiddenSteps,
+    testHardStarts,
+  ];
   const block = await firstAnswer(steps, context, tentative);
   if (!block && change.base && state.fresh && !state.failover && !isSameRedis(context)) {
     const text =
@@ -119,7 +128,7 @@ async function steadyBlock(context: StepContext): Promise<Block | null> {
   const compared = { ...context, change };
   const ofLint =
     state.fresh?.report.verdict === 'fail' && (await gateUnrefutedErrors(linted, compared));
-  return ofLint || failoverStep(compared, linted, differences);
+  return ofLint || failoverStep(compared, linted, differences, hasControl(context));
 }
 
 async function testFreshInstall(context: StepContext): Promise<Block | null> {
@@ -164,6 +173,17 @@ async function testUpgrade(context: StepContext): Promise<Block | null> {
   else if (change.base && linted && stages.rollout)
     return upgradeStep({ ...context, change, linted }, await stages.rollout(), fresh);
   return null;
+}
+
+async function testHiddenSteps(context: StepContext): Promise<Block | null> {
+  const { fresh } = context.state;
+  // With the same Redis on both sides, a further deployment could show no difference.
+  const isCompared = hasControl(context) && !isSameRedis(context);
+  return fresh ? hiddenStepsStep(context, fresh, isCompared) : null;
+}
+
+function hasControl({ stages }: StepContext): boolean {
+  return stages.whyNoControl === null;
 }
 
 async function testHardStarts(context: StepContext): Promise<Block | null> {

@@ -276,6 +276,7 @@ export const clientLoginRules: readonly ClientRule[] = [
     },
     confirm: 'redis-cli -p 26379 sentinel masters',
     of: 'client',
+    valuesOf: ({ masterName }) => masterName?.value,
     check: wrongMasterName,
   },
   {
@@ -293,6 +294,8 @@ export const clientLoginRules: readonly ClientRule[] = [
     confirm: 'redis-cli acl log',
     of: 'client',
     comparedBy: 'secret-or-configmap-removed',
+    valuesOf: ({ login: { user, password } }) =>
+      [user, password].map((one) => one && [one.value, one.origin.path.at(-1)]),
     check: (target) =>
       target.service
         ? (missingKey(target) ??

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { objectName } from '../../kube/manifest-source.ts';
 import { destructiveWorkloads } from '../../source/select/left-out.ts';
+import { evictionPolicy, hasDataVolume, persistenceOf } from '../../source/server/persistence.ts';
 import type { LintedRelease, ReleaseProblem, ReleaseRule } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
 import { oneSidedPasswords } from './changed-password.ts';
@@ -21,14 +22,20 @@ import { claimsLeftBehind, movedFolders, removedLastCopy } from './stranded-data
 export const lastCopyRuleId = 'last-copy-removed';
 
 function addedDestruction(release: LintedRelease, previous: LintedRelease): ReleaseProblem[] {
-  const known = new Map(
-    destructiveWorkloads(previous).map(({ workload, effect }) => [objectName(workload), effect]),
-  );
+  const old = destructiveWorkloads(previous);
+  const known = new Map(old.map(({ workload, effect }) => [objectName(workload), effect]));
+  const servers = previous.servers.filter(({ kind }) => kind === 'data');
+  // What the release before empties too is not kept.
+  const keepsData =
+    !old.some(({ empties }) => empties) &&
+    servers.some(
+      (one) => hasDataVolume(one) && persistenceOf(one).acrossStop === true && !evictionPolicy(one),
+    );
   return destructiveWorkloads(release)
     .filter(({ workload, effect }) => !isDeepStrictEqual(known.get(objectName(workload)), effect))
-    .map(({ workload, effect: { commands, schedule } }) => ({
+    .map(({ workload, empties, effect: { commands, schedule } }) => ({
       origin: { object: workload, path: ['metadata', 'name'] },
-      severity: 'warning',
+      severity: empties && keepsData ? 'error' : 'warning',
       message: `it now sends ${commands.join(' and ')} to Redis${schedule ? ` on the schedule ${schedule}` : ''}${release.objects.includes(workload) ? '' : `; a run leaves it out unless you add --include ${workload.kind}/${workload.metadata.name}`}`,
     }));
 }
@@ -79,7 +86,10 @@ export const releaseRules: readonly ReleaseRule[] = [
     id: 'destructive-command-added',
     description:
       'a workload of the next release newly sends a command such as FLUSHALL or SHUTDOWN',
-    severity: 'warning',
+    severity: {
+      errorWhen:
+        'it names a server that saves to a claim and has no allkeys eviction policy, and flushes all keys or database 0, which nothing did before',
+    },
     fix: { summary: 'Remove the command; if it is intended, suppress this rule' },
     confirm: 'redis-cli info commandstats',
     of: 'release',

@@ -94,6 +94,8 @@ export interface DestructiveWorkload {
     readonly commands: readonly string[];
     readonly schedule: unknown;
   };
+  /** Whether it surely empties these servers: it names them, and a client gets the command. */
+  readonly empties: boolean;
 }
 
 /** A configuration that renames a command does not send it. */
@@ -117,8 +119,8 @@ export function destructiveWorkloads(source: SplitSource): readonly DestructiveW
   const servers = [...redis, ...sentinels];
   const ours = source.objects.filter((one) => servers.includes(one) || isCustomResource(one));
   const others = servers.filter((one) => !ours.includes(one));
-  return senders.filter(({ workload }) => {
-    if (servers.includes(workload)) return false;
+  return senders.flatMap(({ workload, effect }) => {
+    if (servers.includes(workload)) return [];
     const { script, configuration } = podTexts(index, workload);
     const names = (text: string, some: readonly KubeObject[]): boolean =>
       some.some((server) => {
@@ -126,17 +128,32 @@ export function destructiveWorkloads(source: SplitSource): readonly DestructiveW
         return hostsOf(index, [server]).some((host) => hasWord(text, host + suffix));
       });
     const naming = [script, configuration].find((text) => names(text, [...ours, ...others]));
-    if (naming !== undefined) return names(naming, ours);
     // The address may be in a Secret that the source does not show.
-    return ours.some((server) => index.areNear(server, workload));
+    const isAimed =
+      naming === undefined
+        ? ours.some((server) => index.areNear(server, workload))
+        : names(naming, ours);
+    const empties =
+      naming !== undefined && !names(naming, others) && clientCalls(script).some(emptiesAll);
+    return isAimed ? { workload, effect, empties } : [];
   });
 }
 
+function clientCalls(script: string): readonly string[] {
+  return script.split(/[\n;&]/).filter((call) => clientProgram.test(call));
+}
+
+/** Another database than the first may be a cache beside the kept data. */
+function emptiesAll(call: string): boolean {
+  const [, command] = /(?:^|[\s"'])(flushall|flushdb)(?=[\s"')]|$)/i.exec(call) ?? [];
+  const mayChooseDatabase = /\s["']?(-n|-u)["']?\s/.test(call);
+  return command !== undefined && (command.toLowerCase() === 'flushall' || !mayChooseDatabase);
+}
+
 export function destructiveCommands(script: string): readonly string[] {
-  const calls = script.split(/[\n;&]/).filter((call) => clientProgram.test(call));
   const found = [
     ...(script.match(flush) ?? []),
-    ...calls.flatMap((call) => call.match(destructiveArgument) ?? []),
+    ...clientCalls(script).flatMap((call) => call.match(destructiveArgument) ?? []),
   ];
   return [...new Set(found.map((one) => one.toUpperCase().replace(/\s+/, ' ')))].sort();
 }

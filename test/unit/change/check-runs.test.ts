@@ -455,6 +455,42 @@ describe('a fresh install that fails', () => {
   });
 });
 
+describe('a step behind an old failure', () => {
+  const hidden = { 'fresh-install': [outcome(old)], control: [outcome(old)] };
+  const loss = outcome({ id: 'data-kept' });
+
+  test('gets a deployment of its own, and blocks what the base survives', async () => {
+    const result = await check({ ...hidden, only: [loss] });
+    expect(result).toMatchObject({ blocks: true, comparison: 'worse' });
+    expect(result.kinds.slice(3)).toEqual(['only', 'base-only', 'base-only', 'base-only']);
+    for (const { faults } of result.plans.slice(3))
+      expect(faults.steps.map(({ fault }) => fault)).toEqual(['process-kill']);
+    expect(headline()).toContain('it fails data-kept in process-kill');
+  });
+
+  test('that both sides fail is an old defect', async () => {
+    const { blocks, notes } = await check({ ...hidden, only: [loss], 'base-only': [loss] });
+    expect([blocks, notes.find(({ isOldDefect }) => isOldDefect).text]).toEqual([
+      false,
+      expect.stringContaining('data-kept in process-kill'),
+    ]);
+  });
+
+  test('begins before the base has shown that the failure is old', async () => {
+    const { said } = await check(hidden, { jobs: 8 });
+    expect(said.find((line) => /^running: .*only-f2/.test(line))).toMatch(
+      /^running: base, .*base-only-f2/,
+    );
+  });
+
+  test('is named as not tested where the base does not start', async () => {
+    const unformed = { ...outcome({ id: 'topology-formed' }), faults: [] };
+    const { kinds } = await check({ ...hidden, control: [unformed] });
+    expect(kinds).not.toContain('only');
+    expect(read('report/comment.md')).toContain('nothing can block in master-delete; process-kill');
+  });
+});
+
 describe('a rollout that fails', () => {
   const loss = inRollout({ id: 'counter-continuity' });
 

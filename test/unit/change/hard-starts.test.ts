@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { checkAgainstRef } from '../../../src/change/against-ref.ts';
 import { changedStartInputs } from '../../../src/change/compare/start-inputs.ts';
 import { itemsOf } from '../../../src/change/result-text.ts';
-import { listForBase } from '../../../src/change/steps/install-step.ts';
+import { listForBase } from '../../../src/change/steps/listed-runs.ts';
 import { parseManifests } from '../../../src/kube/manifest-text.ts';
 import { UnsuitableFaultError } from '../../../src/model/errors.ts';
 import { crashStep, sentinelStep } from '../../../src/model/fault-step.ts';

@@ -2,17 +2,19 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { regressionsOf } from '../../../src/change/compare/regressions.ts';
+import { regressionsOf, steadyFacts } from '../../../src/change/compare/steady-facts.ts';
 import { factsOf, failoverStep } from '../../../src/change/steps/failover-step.ts';
 import { failoverFacts } from '../../../src/checker/failover-facts.ts';
 import { indexEvidence } from '../../../src/checker/index-evidence.ts';
+import { warningCatalogue } from '../../../src/checker/warnings/catalogue.ts';
+import { runRuleIds } from '../../../src/model/setting-rules.ts';
 import { evidenceOf, knownBadRun } from '../checker/stored/stored-run.ts';
 import { objectsWith } from '../lint/build.ts';
 
 /** Goal: only facts that noise cannot explain are sure, and each has a case that is not. */
 
 const [good, noHandover, slow] = [
-  { isHandover: true, overGrace: [] },
+  { isHandover: true, overGrace: [], hasFailedHook: false },
   { isHandover: false, overGrace: [] },
   { isHandover: true, overGrace: ['redis-0/redis'] },
 ];
@@ -32,6 +34,9 @@ function side({ parts = hook('true'), assert = {}, ...facts } = {}) {
       brokenRules: [],
       idleRules: [],
       keepsData: true,
+      elects: true,
+      masters: [],
+      hasReplicas: false,
       symptoms: new Map(),
       hasMissedReturn: false,
       ...facts,
@@ -39,10 +44,80 @@ function side({ parts = hook('true'), assert = {}, ...facts } = {}) {
   };
 }
 
-const found = (base, head) =>
-  regressionsOf(side(base), side(head), []).map(
+const found = (base, head, differences = []) =>
+  regressionsOf(side(base), side(head), differences).map(
     ({ kind, rule = kind, isSure }) => `${rule}${isSure ? '' : '?'}`,
   );
+
+test('each fact, warning and rule of a run is compared or excused, once', () => {
+  const stored = knownBadRun('control-sentinels');
+  const facts = failoverFacts(indexEvidence(evidenceOf(stored)), stored.report);
+  const all = new Set([...Object.keys(facts), ...Object.keys(warningCatalogue), ...runRuleIds]);
+  expect(steadyFacts.flatMap((row) => row.facts).toSorted()).toEqual([...all].toSorted());
+});
+
+describe('of a server that nothing replaces', () => {
+  const lone = (readinessProbe, more = {}) => ({
+    elects: false,
+    timers: null,
+    parts: {
+      container: {
+        ...(readinessProbe && { readinessProbe: { tcpSocket: { port: 6379 }, ...readinessProbe } }),
+        ...more,
+      },
+    },
+  });
+  const quick = { initialDelaySeconds: 1, periodSeconds: 1 };
+  const late = lone({ ...quick, initialDelaySeconds: 30 });
+  const startupProbe = { tcpSocket: { port: 6379 }, initialDelaySeconds: 30 };
+
+  // biome-ignore format: one case in each line
+  test.each([
+    ['a longer delay', lone(quick), late, ['outage-longer']],
+    ['a much longer period', lone(quick), lone({ periodSeconds: 30 }), ['outage-longer']],
+    ['a longer startup probe', lone(quick, { startupProbe: { ...startupProbe, ...quick } }), lone(quick, { startupProbe }), ['outage-longer']],
+    ['small tuning', lone(quick), lone({ initialDelaySeconds: 3, periodSeconds: 5 }), []],
+    ['a new readiness probe', lone(null), late, []],
+    ['a new startup probe', lone(quick), lone(quick, { startupProbe }), []],
+    ["a delay within the base's budget", { ...lone(quick), assert: { outageBudgetMs: 40_000 } }, late, []],
+    ['a delay where a replica takes over', { ...lone(quick), elects: true }, { ...late, elects: true }, []],
+  ])('%s', (_, base, head, kinds) => {
+    expect(found(base, head)).toEqual(kinds);
+  });
+
+  const saving = (save, more = {}) => ({ masters: [{ appendonly: 'no', save }], ...more });
+  const stock = '3600 1 300 100 60 10000';
+  const [ofArgs, ofImage] = ['args', 'image'].map((name) => [
+    { field: `containers.redis.${name}` },
+  ]);
+
+  // biome-ignore format: one case in each line
+  test.each([
+    ['a snapshot each day', saving('1 1'), saving('86400 1'), ofArgs, ['loss-larger']],
+    ['the loss of the rule for many writes', saving(stock), saving('3600 1'), ofArgs, ['loss-larger']],
+    ['a rule that needs many more writes', saving('60 1'), saving('60 10000'), ofArgs, ['loss-larger']],
+    ['the defaults of a new image', saving('900 1 300 10 60 10000'), saving(stock), ofImage, ['loss-larger?']],
+    ['small tuning of the rules', saving('60 1'), saving('90 1'), ofArgs, []],
+    ['stricter rules', saving(stock), saving('60 1'), ofArgs, []],
+    ['rules beside an append-only file', saving('1 1'), { masters: [{ appendonly: 'yes', save: '86400 1' }] }, ofArgs, []],
+    ['rules beside replicas', saving('1 1'), saving('86400 1', { hasReplicas: true }), ofArgs, []],
+    ['rules of a cache', saving('1 1', { assert: { loss: 'any' } }), saving('86400 1'), ofArgs, []],
+  ])('%s', (_, base, head, differences, kinds) => {
+    expect(found(base, head, differences)).toEqual(kinds);
+  });
+});
+
+// biome-ignore format: one case in each line
+test.each([
+  [[{ appendonly: 'yes' }], [{ appendonly: 'no' }], {}, ['safeguard-removed']],
+  [[{ 'min-replicas-to-write': '1' }], [{ 'min-replicas-to-write': '0' }], {}, ['safeguard-removed']],
+  [[{ appendonly: 'yes' }], [{ appendonly: 'no' }], { loss: 'any' }, []],
+  [[{ appendonly: 'yes' }], [{}], {}, []],
+  [[{ appendonly: 'yes' }, { appendonly: 'no' }], [{ appendonly: 'no' }], {}, []],
+  [[], [{ appendonly: 'no' }], {}, []],
+])('masters that go from %j to %j, with %j, give %j', (old, now, assert, kinds) => {
+  expect(found({ masters: old, assert }, { masters: now }, [{ field: 'data.aof' }])).toEqual(kinds);
+});
 
 test('measured seconds decide nothing', () => {
   expect(found({}, { outageMs: 60_000, parts: hook('false') })).toEqual([]);
@@ -51,6 +126,7 @@ test('measured seconds decide nothing', () => {
 describe.each([
   ['handover-gone', noHandover],
   ['grace-used-up', slow],
+  ['hook-fails', { ...good, hasFailedHook: true }],
 ])('%s', (kind, bad) => {
   const edited = { parts: hook('false') };
 
@@ -121,7 +197,7 @@ test('the facts of a recorded run have its stops, its timers and what lasted', (
   };
   const kindsOf = ({ symptoms }) => [...symptoms.get('f1').keys()];
   const healthy = recorded('control-sentinels');
-  expect(healthy.stops).toEqual([{ isHandover: false, overGrace: [] }]);
+  expect(healthy.stops).toEqual([{ isHandover: false, overGrace: [], hasFailedHook: false }]);
   expect(healthy.timers.predictedMs).toBe(healthy.timers.timeoutMs + 2000);
   expect(healthy.outageMs).toBeGreaterThan(0);
   expect([healthy.keepsData, recorded('control-power-loss').keepsData]).toEqual([false, true]);

@@ -164,7 +164,7 @@ describe('destructive-command-added', () => {
       [store, cronJob('echo store rename-command FLUSHALL x')],
       [],
     ],
-    ['FLUSHALL', [store], [store, flush], ['warning']],
+    ['FLUSHALL', [store], [store, flush], ['error']],
     [
       'CLIENT KILL',
       [store],
@@ -172,7 +172,7 @@ describe('destructive-command-added', () => {
       ['warning'],
     ],
     ['a new schedule', [store, flush], [store, flush.replace('daily', 'hourly')], ['warning']],
-    ['a call from another namespace', [inShop], [inShop, inOps('store.shop.svc')], ['warning']],
+    ['a call from another namespace', [inShop], [inShop, inOps('store.shop.svc')], ['error']],
     ['a server of another namespace', [inShop], [inShop, inOps('store')], []],
     ['a command that was there', [store, flush], [store, flush], []],
     [
