@@ -88,13 +88,14 @@ export async function doubtOfMove(base: string): Promise<string | null> {
 
 /** Whether any file of the working folder declares or uses this namespace, or a folder is named so. */
 export async function knowsNamespace(name: string): Promise<boolean> {
-  const named = new RegExp(
-    `name(space)?["']?\\s*[:=]\\s*["']?${RegExp.escape(name)}(?![\\w.-])`,
-    'i',
-  );
+  const as = (key: string): RegExp =>
+    new RegExp(String.raw`${key}["']?\s*[:=]\s*["']?${RegExp.escape(name)}(?![\w.-])`, 'i');
+  const declares = (text: string): boolean =>
+    as('namespace').test(text) ||
+    (/kind\W+Namespace\b|kubernetes_namespace/.test(text) && as('name').test(text));
   for await (const file of glob('**/*.{yml,yaml,json,tf}', { exclude: ['**/node_modules'] })) {
     if (dirname(file).split(sep).includes(name)) return true;
-    if ((await pathKind(file)) === 'file' && named.test(await readFile(file, 'utf8'))) return true;
+    if ((await pathKind(file)) === 'file' && declares(await readFile(file, 'utf8'))) return true;
   }
   return false;
 }

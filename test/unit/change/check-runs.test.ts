@@ -9,10 +9,11 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
-import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { checkAgainstRef } from '../../../src/change/against-ref.ts';
 import { writeChangePage } from '../../../src/change/change-page.ts';
 import { changeLines } from '../../../src/change/result-text.ts';
+import * as failover from '../../../src/checker/failover-facts.ts';
 import { freshInstall } from '../../../src/checker/upgrade-facts.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { seededRandom } from '../../../src/platform/random.ts';
@@ -74,7 +75,7 @@ async function check(
   let mostAtOnce = 0;
   const endOne = () => {
     mostAtOnce = Math.max(mostAtOnce, running.length);
-    if (running.length > 0) running.splice(choose(running.map(({ name }) => name)), 1)[0].end();
+    if (running.length > 0) running.splice(choose(running.map(({ name }) => name)), 1)[0]?.end();
   };
   async function run(order, watchers) {
     const { plan } = order;
@@ -146,7 +147,10 @@ describe('a check that stays undecided', () => {
 
   test('in the base too passes, and is named as not tested', async () => {
     const result = await check({ 'fresh-install': [outcome(job)], control: [outcome(job)] });
-    expect(result).toMatchObject({ blocks: false, kinds: ['fresh-install', 'control', 'upgrade'] });
+    expect(result).toMatchObject({
+      blocks: false,
+      kinds: ['fresh-install', 'control', 'upgrade', 'only'],
+    });
     expect(headline()).toContain('partly untested');
     expect(read('report/comment.md')).toContain('app-survives in master-delete, which the base');
   });
@@ -259,6 +263,33 @@ describe('a worse failover', () => {
     expect(result).toMatchObject({ comparison: 'worse', kinds: ['fresh-install', 'control'] });
   });
 
+  describe('by a hook that fails', () => {
+    const stop = (hasFailedHook) => ({ isHandover: null, overGrace: [], hasFailedHook });
+    async function withHook(ofRuns) {
+      edit(/( +)volumeMounts:/, '$1lifecycle: {preStop: {exec: {command: [/handover]}}}\n$&');
+      const facts = { timers: null, brokenRules: null, masters: [], symptoms: new Map() };
+      const spy = vi.spyOn(failover, 'failoverFacts').mockImplementation((_, { plan }) => {
+        const name = basename(plan.reportDir);
+        return { ...facts, stops: [stop(ofRuns[name] ?? ['report', 'hook'].includes(name))] };
+      });
+      onTestFinished(() => spy.mockRestore());
+      return check({});
+    }
+
+    test('blocks after the repeats of a failure', async () => {
+      const { blocks, kinds, ...result } = await withHook({});
+      expect(kinds).toEqual(['fresh-install', 'upgrade', 'base-hook', 'base-hook', 'hook']);
+      expect([blocks, result.failover.regressions[0].message]).toEqual([
+        true,
+        'a preStop hook fails in 2 of 2 deletions of the master, against 0 of 3 in the base',
+      ]);
+    });
+
+    test.each([{ hook: false }, { 'base-hook-2': true }])('does not with %j', async (ofRuns) => {
+      expect((await withHook(ofRuns)).blocks).toBe(false);
+    });
+  });
+
   test('in the base is a cure', async () => {
     const reverse = { 'fresh-install': events.upgrade, upgrade: events['fresh-install'] };
     expect((await compared(['', ''], {}, reverse)).comparison).toBe('better');
@@ -314,12 +345,11 @@ describe('a fresh install that fails', () => {
     expect(result).toMatchObject({
       blocks: false,
       comparison: 'same',
-      kinds: ['fresh-install', 'control', 'upgrade'],
+      kinds: ['fresh-install', 'control', 'upgrade', 'only'],
     });
     expect(headline()).toMatch(/Pass, with an old defect, partly untested.*: the same as the base/);
-    expect(read('report/comment.md')).toMatch(
-      /cannot get worse: routes-kept in master-delete.*nothing can block in process-kill,/s,
-    );
+    expect(read('report/comment.md')).toContain('cannot get worse: routes-kept in master-delete');
+    expect(read('report/comment.md')).not.toContain('nothing can block');
   });
 
   test('for a new defect is worse than the base, with its counts', async () => {
@@ -477,10 +507,14 @@ describe('a step behind an old failure', () => {
   });
 
   test('begins before the base has shown that the failure is old', async () => {
-    const { said } = await check(hidden, { jobs: 8 });
-    expect(said.find((line) => /^running: .*only-f2/.test(line))).toMatch(
-      /^running: base, .*base-only-f2/,
-    );
+    const started = [];
+    // The base's run ends only once both sides of the hidden step have begun.
+    const order = (names) => {
+      const at = names.findIndex((name) => name !== 'base' || started.includes('base-only-f2'));
+      return at < 0 ? names.length : at;
+    };
+    const result = await check(hidden, { jobs: 8, order, onRun: (name) => started.push(name) });
+    expect([result.blocks, started]).toEqual([false, expect.arrayContaining(['only-f2'])]);
   });
 
   test('is named as not tested where the base does not start', async () => {

@@ -23,9 +23,16 @@ const hook = (command) => ({
   container: { lifecycle: { preStop: { exec: { command: ['sh', '-c', command] } } } },
 });
 
+const [server] = objectsWith({}).filter(({ kind }) => kind === 'StatefulSet');
+const service = {
+  kind: 'Service',
+  metadata: { name: 'clients' },
+  spec: { selector: server.spec.template.metadata.labels, ports: [{ port: 6379 }] },
+};
+
 function side({ parts = hook('true'), assert = {}, ...facts } = {}) {
   return {
-    source: { objects: objectsWith(parts) },
+    source: { objects: [...objectsWith(parts), service] },
     assert: { loss: 'window', outageBudgetMs: null, ...assert },
     facts: {
       stops: [good],

@@ -119,6 +119,7 @@ describe("a client's host", () => {
 
   test.each([
     ['other/kustomization.yaml', 'namespace: data'],
+    ['base/namespaces.yaml', 'kind: Namespace\nmetadata: {name: data}'],
     ['clusters/data/redis.yaml', '{}'],
   ])('only warns in a namespace that %s knows', async (path, text) => {
     expect((await moved('kv.shop.svc', 'kv.data.svc')).blocks).toBe(true);
