@@ -112,20 +112,30 @@ export function openReportFolder(
       cause,
     });
   }
-  const write = (name: string, content: string | Buffer) => {
-    const file = join(full, name);
-    try {
-      makeWayForPatch(file);
-      writeOwnFile(file, content);
-    } catch (cause) {
-      const error = new WriteError(file, cause);
-      onFailure(error);
-      throw error;
-    }
-  };
+  const { write } = reopenReportFolder(full, onFailure);
   // Random bytes, because a compressing file system would reserve no space for zeros.
   write(reserve, randomBytes(reserveBytes));
   return { path: full, write, useReserve: () => rmSync(join(full, reserve), { force: true }) };
+}
+
+/** Writes to a folder that this command has opened before, and removes nothing from it. */
+export function reopenReportFolder(
+  path: string,
+  onFailure: (error: WriteError) => void = () => {},
+): Pick<ReportFolder, 'write'> {
+  return {
+    write(name, content) {
+      const file = join(path, name);
+      try {
+        makeWayForPatch(file);
+        writeOwnFile(file, content);
+      } catch (cause) {
+        const error = new WriteError(file, cause);
+        onFailure(error);
+        throw error;
+      }
+    },
+  };
 }
 
 /** A new patch must not stand beside the migration or the cure of an earlier one. */

@@ -7,10 +7,10 @@ import type { FreshInstallEvent } from '../../model/event/settings.ts';
 import type { Report } from '../../model/report.ts';
 import { withFixesOf } from '../../model/verdict/fix.ts';
 import { shownIn } from '../../platform/outlet.ts';
-import { writeOwnFile } from '../../platform/own-files.ts';
 import { briefFile, briefMarkdown, hasBrief } from '../../report/brief.ts';
 import { buildReport } from '../../report/build.ts';
 import { digestEvidence } from '../../stored/evidence-files.ts';
+import { reopenReportFolder } from '../../stored/report-folder.ts';
 import { readEvidence } from '../../stored/stored-evidence.ts';
 import { faultListDigest } from '../../stored/stored-fault-list.ts';
 import { judgeCommand } from '../evidence/brief-facts.ts';
@@ -26,11 +26,10 @@ export async function addFreshInstall(
     invocation,
   }: Pick<RunOptions, 'invocation'> & { freshInstall: FreshInstallEvent },
 ): Promise<Report> {
-  const write = (name: string, content: string | Buffer) =>
-    writeOwnFile(join(reportDir, name), content);
-  const line = `${JSON.stringify({ atUs: 0, ...freshInstall })}\n`;
+  const folder = reopenReportFolder(reportDir);
+  const line = `${JSON.stringify({ atUs: 0, ...shownIn(freshInstall) })}\n`;
   const events = readFileSync(join(reportDir, 'events.ndjson'));
-  write('events.ndjson', Buffer.concat([Buffer.from(line), events]));
+  folder.write('events.ndjson', Buffer.concat([Buffer.from(line), events]));
   const evidence = joinEvidence(readEvidence(reportDir, before));
   const evaluation = judge(evidence);
   const built = buildReport({
@@ -48,10 +47,13 @@ export async function addFreshInstall(
     warnings: withFixesOf(before.warnings ?? [], evaluation.warnings),
   });
   for (const [name, text] of resultFiles({ report, evidence, lastTime: null }, reportDir))
-    write(name, await text());
+    folder.write(name, await text());
   if (hasBrief(report) && report.verdict !== before.verdict) {
     const command = judgeCommand(report.plan, invocation);
-    write(briefFile, briefMarkdown(report, { places: [], lint: [], keep: ['the plan'], command }));
+    folder.write(
+      briefFile,
+      briefMarkdown(report, { places: [], lint: [], keep: ['the plan'], command }),
+    );
   }
   return report;
 }
