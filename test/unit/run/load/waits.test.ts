@@ -25,6 +25,7 @@ function countingTo(most: number) {
     plan: { ...plan, load: { ...plan.load, rate: 50 } },
     signal: new AbortController().signal,
     clock: { nowUs, sleep },
+    state: { isUnrecovered: false },
     progress: { status: () => {} },
     recorder: { nowUs, events, record: (event: EventBody) => events.push(event) },
     topology: { ownerOf: () => ({ node: 'a', address: 'a:6379' }), seeds: () => [] },

@@ -127,7 +127,7 @@ describe('on kind', () => {
     ['b.invalid/library/redis:7', 1],
   ])('a move from a refused mirror to %s has %d untested parts', async (image, count) => {
     const world = { base: [workload(mirror('7'))], refused: [mirror('7'), image] };
-    expect((await deploy([workload(image)], world)).fidelity).toHaveLength(count);
+    expect((await deploy([workload(image)], world)).gaps).toHaveLength(count);
   });
 });
 

@@ -25,7 +25,7 @@ test('a stall is in the sample that spans it, even if no other timer has run sin
   try {
     const recorded: EventBody[] = [];
     const stop = startHostSampling({ record: (body) => void recorded.push(body) });
-    vi.advanceTimersByTime(13_010);
+    vi.advanceTimersByTime(13_025);
     stop();
     expect(recorded).toMatchObject([{ kind: 'host', loopLagMs: 13_000 }]);
   } finally {
