@@ -49,6 +49,8 @@ export type UsageErrorKind =
   | 'brings-operator'
   /** The node labels that the pods require exclude each other on so few nodes. */
   | 'too-few-nodes'
+  /** The report folder cannot be used, which says nothing of the set-up. */
+  | 'report-folder'
   /** Every server is scaled to zero. */
   | 'no-server-pods'
   /** The objects are in more than one namespace. */

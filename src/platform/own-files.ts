@@ -26,16 +26,28 @@ function isInside(folder: string, path: string): boolean {
   return name !== null && fs.realpathSync(path) === join(fs.realpathSync(folder), name);
 }
 
+/** A run beside this one may remove its files at any moment. */
+function unlessGone<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
 function recorded(folder: string): string[] {
   const file = join(folder, marker);
   if (!entryAt(file)?.isFile()) return [];
-  const [first, ...lines] = fs.readFileSync(file, 'utf8').split('\n');
+  const text = unlessGone(() => fs.readFileSync(file, 'utf8'));
+  if (text === undefined) return [];
+  const [first, ...lines] = text.split('\n');
   // The quotes tell a whole line from one that a full disk has cut off.
   const names = lines.flatMap((line) => /^"([^\0]+)"$/.exec(line)?.[1] ?? []);
   return [...(first === heading ? [] : namesOfOlderFolder(folder, marker)), ...names]
     .map((name) => join(folder, name))
     .filter((path) => path !== file && fs.existsSync(path) && entryAt(path)?.isFile())
-    .filter((path) => isInside(folder, path))
+    .filter((path) => unlessGone(() => isInside(folder, path)))
     .flatMap((path) => (basename(path) === marker ? [...recorded(dirname(path)), path] : path));
 }
 

@@ -75,6 +75,7 @@ export function refuseUsedFolder(path: string): void {
   if (pid === undefined) return;
   throw new UsageError(
     `the report folder ${path} is in use by another command (process ${pid}); wait for that command, or name another folder with --report-dir`,
+    { kind: 'report-folder' },
   );
 }
 

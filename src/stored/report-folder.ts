@@ -51,20 +51,21 @@ export function checkReportFolder(path: string, setup?: Plan['setup']): void {
   const full = resolve(path);
   if (existsSync(full)) {
     if (!statSync(full).isDirectory()) {
-      throw new UsageError(`--report-dir ${path} is a file; name a folder`);
+      throw unusable(path, 'is a file; name a folder');
     }
     const names = readdirSync(full);
     // A report may hold a set-up, such as a replacement, or an edited copy of it.
     const input = names.includes(marker) ? undefined : setup && inputIn(full, setup);
     if (input !== undefined) {
-      throw new UsageError(`--report-dir ${path} holds the set-up (${input}); name another folder`);
+      throw unusable(path, `holds the set-up (${input}); name another folder`);
     }
     if (names.length > 0) refuseUsedFolder(path);
     const own = new Set(ownFiles(full));
     const other = globSync(reportNames, { cwd: full }).find((name) => !own.has(name));
     if (other !== undefined) {
-      throw new UsageError(
-        `--report-dir ${path} holds ${other}, which is not ours but has the name of a report's file; move it, or name another folder`,
+      throw unusable(
+        path,
+        `holds ${other}, which is not ours but has the name of a report's file; move it, or name another folder`,
       );
     }
   }
@@ -74,10 +75,12 @@ export function checkReportFolder(path: string, setup?: Plan['setup']): void {
     if (!statSync(parent).isDirectory()) throw new Error(`${parent} is a file`);
     accessSync(parent, constants.W_OK | constants.X_OK);
   } catch (cause) {
-    throw new UsageError(`--report-dir ${path} cannot be written: ${(cause as Error).message}`, {
-      cause,
-    });
+    throw unusable(path, `cannot be written: ${(cause as Error).message}`, cause);
   }
+}
+
+function unusable(path: string, why: string, cause?: unknown): UsageError {
+  return new UsageError(`--report-dir ${path} ${why}`, { cause, kind: 'report-folder' });
 }
 
 /** A later command would take the report's manifests for a part of the set-up. */
@@ -108,9 +111,7 @@ export function openReportFolder(
     removeOwnFiles(full, outside(kept, stale));
   } catch (cause) {
     if (isNoRoom(cause)) throw new WriteError(full, cause);
-    throw new UsageError(`--report-dir ${path} cannot be written: ${(cause as Error).message}`, {
-      cause,
-    });
+    throw unusable(path, `cannot be written: ${(cause as Error).message}`, cause);
   }
   const { write } = reopenReportFolder(full, onFailure);
   // Random bytes, because a compressing file system would reserve no space for zeros.

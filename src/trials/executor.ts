@@ -1,5 +1,5 @@
 /** Makes the deployments that a judgement wants, as many at once as there are jobs. */
-import { InterruptedError, WriteError } from '../model/errors.ts';
+import { InfrastructureError, InterruptedError, UsageError, WriteError } from '../model/errors.ts';
 import type { ServerSettings } from '../model/event/settings.ts';
 import { canonicalJson } from '../model/json-value.ts';
 import { discardRun, moveOwnFiles } from '../platform/own-files.ts';
@@ -112,7 +112,7 @@ export function openExecutor(place: Workplace): Executor {
           },
         );
     const done = result
-      .catch((error: unknown) => ({ error }))
+      .catch((error: unknown) => ({ error: head.isMain ? error : notOfSetup(error) }))
       .then((outcome) => {
         running.delete(key);
         endings++;
@@ -251,6 +251,12 @@ export function openExecutor(place: Workplace): Executor {
       ended.clear();
     },
   };
+}
+
+/** A judgement may skip a stage whose set-up cannot be used, but not one that lacks its folder. */
+function notOfSetup(error: unknown): unknown {
+  if (!(error instanceof UsageError) || error.kind !== 'report-folder') return error;
+  return new InfrastructureError(error.message, { cause: error });
 }
 
 /** @returns the report's new folder */

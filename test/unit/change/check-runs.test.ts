@@ -126,6 +126,11 @@ const lostRoute = (name) => ({
 const old = lostRoute('web');
 const unapplied = { id: 'settings-applied' };
 
+test('a check does not pass without the upgrade because its folder cannot be used', async () => {
+  const onRun = (name) => name === 'upgrade' && writeFileSync('report/upgrade', '');
+  await expect(check({}, { onRun })).rejects.toThrow(/upgrade is a file/);
+});
+
 test("the base runs in its own folder, and reports into the head's", async () => {
   const result = await check({ 'fresh-install': [outcome(old)] });
   expect(result.places).toEqual([
