@@ -66,6 +66,8 @@ export type ChangeResult = {
     readonly check: CheckId;
     /** `install`, `rollout`, or a fault of the list. */
     readonly step: string;
+    /** The fault of that step, if it has one. */
+    readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "all-sentinels-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "start-without-dns" | "two-masters" | "upgrade" | "zone-outage" | undefined;
     /** The part of the application or the client library; null for Redis itself. */
     readonly subject: null | string;
   }>;
@@ -134,6 +136,8 @@ export type ChangeResult = {
       readonly confirm: string;
       /** For a client, a directive or an advisory rule, in a comparison: whether the first release lacks it. */
       readonly isNew?: boolean | undefined;
+      /** The namespace that a client's host newly names, and that no object of the release has. */
+      readonly unknownNamespace?: string | undefined;
       /** With a base: an error of a server that the base has too. */
       readonly isOldError?: true | undefined;
     }>;
@@ -159,7 +163,7 @@ export type ChangeResult = {
     readonly isDefaultSource?: true | undefined;
   };
   readonly runs: ReadonlyArray<{
-    readonly stage: "fresh-install" | "hard-start" | "upgrade";
+    readonly stage: "fresh-install" | "hard-start" | "hidden-step" | "upgrade";
     readonly reportDir: string;
     /** Without what is waived or the base's fault. The stored report keeps the run's own verdict. */
     readonly report: Report;
@@ -783,12 +787,14 @@ export type ChangeResult = {
     readonly outageMs: null | number;
     /** The findings of `failover-regressed`. */
     readonly regressions: ReadonlyArray<{
-      readonly kind: "further-symptom" | "grace-used-up" | "handover-gone" | "outage-longer" | "rule-broken";
+      readonly kind: "further-symptom" | "grace-used-up" | "handover-gone" | "hook-fails" | "loss-larger" | "outage-longer" | "rule-broken" | "safeguard-removed";
       /** With `rule-broken`: the lint rule. */
       readonly rule?: string | undefined;
       readonly message: string;
       /** Whether noise cannot explain it. */
       readonly isSure: boolean;
+      /** Timing can decide it, so it counts only as often repeated as a failed check. */
+      readonly needsRepeats?: true | undefined;
       /** The changed line that most likely causes it. */
       readonly place?: undefined | {
         readonly object: string;
@@ -1318,6 +1324,8 @@ export type LintFinding = {
   readonly confirm: string;
   /** For a client, a directive or an advisory rule, in a comparison: whether the first release lacks it. */
   readonly isNew?: boolean | undefined;
+  /** The namespace that a client's host newly names, and that no object of the release has. */
+  readonly unknownNamespace?: string | undefined;
   /** With a base: an error of a server that the base has too. */
   readonly isOldError?: true | undefined;
 };
@@ -1461,6 +1469,7 @@ export type Report = {
       readonly sha256: string;
     }> | undefined;
     readonly fidelity: ReadonlyArray<string>;
+    readonly gaps?: ReadonlyArray<string> | undefined;
     readonly standIns?: ReadonlyArray<{
       readonly kind: "node-label" | "secret" | "storage-class";
       readonly name: string;
@@ -2013,6 +2022,7 @@ export type Report = {
       }> | undefined;
       readonly fromBase?: boolean | undefined;
       readonly isControl?: boolean | undefined;
+      readonly endsAtFailureFrom?: number | undefined;
       readonly skipsOwnRestart?: boolean | undefined;
       readonly toRender?: undefined | {
         readonly command: string;
@@ -2586,10 +2596,10 @@ export declare class UsageError extends ChaosError {
   constructor(message: string, options?: {
     readonly position?: Position | undefined;
     readonly cause?: unknown;
-    readonly kind?: "brings-operator" | "no-server-pods" | "not-a-manifest" | "over-limit" | "pasted" | "refused-by-helm" | "several-namespaces" | "several-setups" | "too-few-nodes" | undefined;
+    readonly kind?: "brings-operator" | "no-server-pods" | "not-a-manifest" | "over-limit" | "pasted" | "refused-by-helm" | "report-folder" | "several-namespaces" | "several-setups" | "too-few-nodes" | undefined;
   });
   readonly position: Position | null;
-  readonly kind: "brings-operator" | "no-server-pods" | "not-a-manifest" | "over-limit" | "pasted" | "refused-by-helm" | "several-namespaces" | "several-setups" | "too-few-nodes" | null;
+  readonly kind: "brings-operator" | "no-server-pods" | "not-a-manifest" | "over-limit" | "pasted" | "refused-by-helm" | "report-folder" | "several-namespaces" | "several-setups" | "too-few-nodes" | null;
   /** The message without the position. */
   readonly problem: string;
 }

@@ -29,8 +29,8 @@ nt-type":type,"content-length":Buffer.byteLength(body),"cache-control":"no-store
 headersSent)return void response.destroy();let status=error2 instanceof UsageError?400:error2 instanceof ForbiddenError?403:500;sendText(response,status,`${describeError(
 error2)}
 `)}function listen(server,port,host){return new Promise((resolve2,reject)=>{server.once("error",cause=>reject(new InfrastructureError(`cannot listen on port ${port}\
-: ${cause.message}`,{cause}))),server.listen({port,...host===void 0?{}:{host}},()=>resolve2())})}var import_node_crypto=require("node:crypto");function tokenHeader(token){return{authorization:`Bearer ${token}`}}function tokenCheck(token){if(!token)return()=>!1;let digest=text2=>(0,import_node_crypto.createHash)(
-"sha256").update(text2).digest(),expected=digest(tokenHeader(token).authorization);return({headers})=>(0,import_node_crypto.timingSafeEqual)(digest(headers.authorization??
+: ${cause.message}`,{cause}))),server.listen({port,...host===void 0?{}:{host}},()=>resolve2())})}var import_node_crypto=require("node:crypto");function tokenHeader(token){return{authorization:`Bearer ${token}`}}function tokenCheck(token){if(!token)return()=>!1;let digest=text2=>(0,import_node_crypto.hash)(
+"sha256",text2,"buffer"),expected=digest(tokenHeader(token).authorization);return({headers})=>(0,import_node_crypto.timingSafeEqual)(digest(headers.authorization??
 ""),expected)}function sendUnauthorized(response){sendText(response,401,`this needs the run's token
 `,{"www-authenticate":"Bearer"})}var import_node_events=require("node:events"),import_node_http2=require("node:http");var serviceUnavailable="http-503-retry-after",notSent="generator-late";var notHeard="not-heard";function classifyAnswer({status,headers},value){let reported=one(headers["x-outcome"]),node=one(headers["x-node"]),outcome=reported==="ok"||reported==="rejected"||
 reported==="indeterminate"?reported:status>=200&&status<300?"ok":status>=400&&status<500?"rejected":"indeterminate";if(outcome==="ok")return value===null?{outcome:"\
