@@ -17,6 +17,7 @@ import * as failover from '../../../src/checker/failover-facts.ts';
 import { freshInstall } from '../../../src/checker/upgrade-facts.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { seededRandom } from '../../../src/platform/random.ts';
+import * as comparison from '../../../src/run/stages/add-fresh-install.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 import { releasedFiles, shapeOf } from '../cli/released-fixture.ts';
@@ -25,12 +26,12 @@ import { calmContext, kindOf, runnerWith, writeEvents } from '../run/jobs/script
 
 /** Goal: the check blames only the change, whichever run ends first, and leaves one page with its answer. */
 
-/** The scripted runs have no evidence, so each says itself what the fresh install would add. */
-vi.mock('../../../src/run/stages/add-fresh-install.ts', () => ({
-  addFreshInstall: async (_, report) => ({ ...report, ...report.whenCompared }),
-}));
-
 beforeEach(() => {
+  // The scripted runs have no evidence, so each says itself what the fresh install would add.
+  vi.spyOn(comparison, 'addFreshInstall').mockImplementation(async (_, report) => ({
+    ...report,
+    ...report.whenCompared,
+  }));
   const [root, cwd] = [mkdtempSync(join(tmpdir(), 'check-runs-')), process.cwd()];
   for (const side of ['base', 'work'])
     cpSync(join(import.meta.dirname, '../../../examples/guide/swap'), join(root, side), {
