@@ -94,10 +94,10 @@ test.each<[string, Files, Files, RegExp]>([
     /^::warning .*cannot be read/m,
   ],
   [
-    'a CronJob newly flushes Redis',
+    'a CronJob newly flushes a further database',
     shop,
-    { 'deploy/clear.yaml': cronJob('redis-cli -h store flushall') },
-    /^::warning .*CronJob clear: it now sends FLUSHALL/m,
+    { 'deploy/clear.yaml': cronJob('redis-cli -h store -n 3 flushdb') },
+    /^::warning .*CronJob clear: it now sends FLUSHDB/m,
   ],
   ['both checkouts are one commit', shop, {}, /both checkouts are of commit/],
   ['the set-up is broken', shop, { 'deploy/redis.yaml': 'a: [' }, /the set-up cannot be read/],
