@@ -65,8 +65,8 @@ export function hostStalls(
 }
 
 /**
- * The observer runs beside the servers. In a second in which it was on time, its wait for a CPU stands
- * for theirs, and our own process's delays do not.
+ * The observer runs beside the servers, so in a second in which it was on time, only our process was late.
+ * Our wait for a CPU still counts, because a starved machine favours a process as idle as the observer.
  */
 function withoutOwnDelays(events: readonly RunEvent[]): readonly RunEvent[] {
   const reports = events.filter((one) => one.kind === 'looks' && one.runDelay != null);
@@ -83,7 +83,7 @@ function withoutOwnDelays(events: readonly RunEvent[]): readonly RunEvent[] {
     lastUs.set(event.kind, event.atUs);
     if (!onTime.some(({ fromUs, toUs }) => fromUs <= sinceUs && event.atUs <= toUs)) return event;
     return event.kind === 'host'
-      ? { ...event, loopLagMs: 0, runDelay: 0 }
+      ? { ...event, loopLagMs: 0 }
       : { ...event, maxLagUs: 0 };
   });
 }

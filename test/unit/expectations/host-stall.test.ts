@@ -112,7 +112,7 @@ describe('what has delayed the set-up', () => {
     );
   const third = (change) => every(5, (at) => host(at === 2 ? change : {}));
   test.each([
-    ['our own wait for a CPU', { runDelay: 0.7 }, looks(0.1), 0],
+    ['our own wait for a CPU', { runDelay: 0.7 }, looks(0.1), 1],
     ['our own loop', { loopLagMs: 400 }, looks(0.1), 0],
     ['our loop, while the observer was silent too', { loopLagMs: 900 }, looks(0.1, [2]), 1],
     ['our loop, without an observer', { loopLagMs: 900 }, [], 1],
