@@ -82,9 +82,7 @@ function withoutOwnDelays(events: readonly RunEvent[]): readonly RunEvent[] {
     const sinceUs = lastUs.get(event.kind) ?? event.atUs - sampleUs;
     lastUs.set(event.kind, event.atUs);
     if (!onTime.some(({ fromUs, toUs }) => fromUs <= sinceUs && event.atUs <= toUs)) return event;
-    return event.kind === 'host'
-      ? { ...event, loopLagMs: 0 }
-      : { ...event, maxLagUs: 0 };
+    return event.kind === 'host' ? { ...event, loopLagMs: 0 } : { ...event, maxLagUs: 0 };
   });
 }
 
