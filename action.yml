@@ -253,7 +253,7 @@ inputs:
     description: 'with suite, run only these rows of its table, such as held-delete,partition'
     required: false
   part:
-    description: 'with suite, run one of N shares of the faults, as I/N; the command `merge` joins their reports'
+    description: 'one of N shares, as I/N: with suite of the faults, whose reports the command `merge` joins; with base of the wanted runs, for a later job'
     required: false
   # The load and your app
   workload:
@@ -343,6 +343,12 @@ inputs:
     description: 'if the run fails and writes fix.patch, run again on a patched copy and report whether the fix works'
     required: false
     default: 'false'
+  parts:
+    description: 'with base, a folder of earlier jobs'' reports, whose runs this step takes over'
+    required: false
+  count-parts:
+    description: 'with base, only set the outputs parts and base-commit, for a matrix that makes the wanted runs'
+    required: false
   lint:
     description: 'only lint the manifests or the chart, and deploy nothing'
     required: false
@@ -386,7 +392,9 @@ outputs:
   upgrade-verdict:
     description: 'with base: the verdict of the upgrade, or skipped'
   base-commit:
-    description: 'with find-base: the commit that the pull request was merged into'
+    description: 'with find-base or count-parts: the commit of the base'
+  parts:
+    description: 'with count-parts: a JSON list with the index and the count of each wanted run; blank without any'
   history-dir:
     description: 'with history-token: the folder to upload as the new history; blank after an error'
   history-days:

@@ -1,11 +1,18 @@
 /** The Action with `base`: runs the required check, and publishes its result. */
 
+import { resolve } from 'node:path';
 import { invocationOf } from '../change/against-ref.ts';
-import { requireBase } from '../change/base/base-checkout.ts';
-import { checkChange } from '../change/check-change.ts';
+import { commitOf, requireBase } from '../change/base/base-checkout.ts';
+import { checkChange, checkPart } from '../change/check-change.ts';
+import { headlineOf } from '../change/opening.ts';
 import type { ChangeResult, UnblockingAdvice } from '../change/result.ts';
-import { changeLines, changeMarkdown, shownVerdict, waysMarkdown } from '../change/result-text.ts';
-import { headlineOf } from '../change/standing.ts';
+import {
+  changeLines,
+  changeMarkdown,
+  partLines,
+  shownVerdict,
+  waysMarkdown,
+} from '../change/result-text.ts';
 import { isComparison } from '../lint/catalogue.ts';
 import type { Plan } from '../model/plan.ts';
 import { allowingPrograms } from '../model/release-file.ts';
@@ -20,7 +27,7 @@ import { commentIn, commentNote, commentPart } from './comment.ts';
 import { actionInputs, defaultProvider } from './input-table.ts';
 import { type ActionInputs, inputLines } from './inputs.ts';
 import { annotateFindings } from './lint-step.ts';
-import { setOutputs } from './outputs.ts';
+import { earlyOutputs, setOutputs } from './outputs.ts';
 import { openQueueBase } from './pull-request-base.ts';
 import {
   annotateRun,
@@ -54,14 +61,23 @@ export async function changeStep(
   };
   const request = { ...inputs, base, defaultProvider, workflowInputs: planInputs() } as const;
   const hooks = { permit: allowingPrograms, objectTo };
-  const check = (folder: string, runs: RunsOptions | null) =>
-    checkChange({ ...request, ...hooks, base: folder }, plan, runs, signal);
+  const against = (folder: string) => ({ ...request, ...hooks, base: folder });
   await using ahead = await openQueueBase(signal);
   // In a merge queue, what the pull requests ahead change is no reason to test this one.
-  const own = ahead && (await check(ahead.folder, null).catch(() => null));
-  const result = shownIn(
-    await check(ahead && own?.changed === false ? ahead.folder : base, running),
-  );
+  const own =
+    ahead && (await checkChange(against(ahead.folder), plan, null, signal).catch(() => null));
+  const chosen = against(ahead && own?.changed === false ? ahead.folder : base);
+  if (inputs.spread?.part) {
+    const part = await checkPart(chosen, plan, running, signal);
+    const numbers = part.wanted.map((_, at, { length }) => ({ index: at + 1, count: length }));
+    const parts = numbers.length > 0 ? JSON.stringify(numbers) : '';
+    setOutputs({ parts, 'base-commit': (await commitOf(base, signal)) ?? '' });
+    // Only the deciding job has these.
+    setOutputs({ verdict: '', changed: '', 'upgrade-verdict': '' });
+    logLines(partLines(part));
+    return 'success';
+  }
+  const result = shownIn(await checkChange(chosen, plan, running, signal));
   const { verdict, changed, upgradeVerdict } = result;
   const comparison = result.comparison ?? '';
   setOutputs({ verdict, changed: String(changed), comparison, 'upgrade-verdict': upgradeVerdict });
@@ -84,13 +100,21 @@ function runsInStep(inputs: ActionInputs, signal: AbortSignal): RunsOptions {
       const baseline = isMain ? inputs.baseline : null;
       const ran = await launchInStep(isMain && inputs.verifyFix)(plan, { ...options, baseline });
       if (!triesRoutes) endRun(plan, isMain, ran);
-      if (isMain) commentIn(ran.reportDir);
+      // A part's folder must stay as its record describes it.
+      if (isMain && !inputs.spread?.part) commentIn(ran.reportDir);
       return ran;
     };
   }
+  function onRestore({ report, failure, ...run }: Trial, { isMain = false }: RunHead): void {
+    if (!isMain || inputs.spread?.part) return;
+    const reportDir = resolve(run.reportDir);
+    setOutputs(earlyOutputs(report.run.seed, reportDir));
+    endRun({ ...report.plan, reportDir }, true, { report, reportDir, failure, lastTime: null });
+    commentIn(reportDir);
+  }
   const base = `origin/${process.env.GITHUB_BASE_REF || 'HEAD'}`;
   const invocation = invocationOf('run', { ...inputs, base });
-  return { ...stepContext(signal), id, launchOf, invocation };
+  return { ...stepContext(signal), id, launchOf, onRestore, invocation };
 }
 
 function planInputs(): Record<string, readonly string[]> {

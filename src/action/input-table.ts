@@ -122,7 +122,12 @@ export const actionInputs: readonly ActionInput[] = [
   own('only', 'with suite, run only these rows of its table, such as held-delete,partition'),
   own(
     'part',
-    'with suite, run one of N shares of the faults, as I/N; the command `merge` joins their reports',
+    'one of N shares, as I/N: with suite of the faults, whose reports the command `merge` joins; with base of the wanted runs, for a later job',
+  ),
+  own('parts', "with base, a folder of earlier jobs' reports, whose runs this step takes over"),
+  own(
+    'count-parts',
+    'with base, only set the outputs parts and base-commit, for a matrix that makes the wanted runs',
   ),
   own('lint', 'only lint the manifests or the chart, and deploy nothing', 'false'),
   own('sarif', 'with lint, the file to write the findings to, as SARIF 2.1.0'),

@@ -1,7 +1,7 @@
 import * as core from '@actions/core';
 import { UsageError } from '../model/errors.ts';
 import { parseJobs, parseSelection, type SuiteSelection } from '../model/suite.ts';
-import { type Part, parsePart } from '../model/suite-part.ts';
+import { type Part, parsePart, parseSpread, type Spread } from '../model/suite-part.ts';
 import { defaultFailOn, type FailOn, parseFailOn } from '../model/verdict/warning.ts';
 import { parseBoolean } from '../plan/boolean.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from '../plan/plan-source.ts';
@@ -16,6 +16,7 @@ export interface ActionInputs {
   readonly findBase: boolean;
   /** With a base: how many runs may go side by side. */
   readonly jobs?: number | null;
+  readonly spread?: Spread | null;
   /** A report folder, or a folder of several, to compare this run with. */
   readonly baseline: string | null;
   readonly source: PlanSource;
@@ -67,6 +68,9 @@ export function readInputs(): ActionInputs {
   const findBase = switchInput('find-base', given('find-base'), false);
   if (findBase && (ignored !== null || trend.length > 0))
     throw new UsageError(`input ${ignored ?? 'trend'}: give find-base its own step`);
+  const counts = switchInput('count-parts', given('count-parts'), false);
+  if (given('base') === null && (counts || given('parts') !== null))
+    throw new UsageError(`input ${counts ? 'count-parts' : 'parts'}: it needs base`);
   return {
     findBase,
     trend: trend.length > 0 ? trend : null,
@@ -76,7 +80,10 @@ export function readInputs(): ActionInputs {
     sarif: given('sarif'),
     planPath: given('plan'),
     base: given('base'),
-    ...(given('base') && { jobs: parseJobs('input ', given('jobs')) }),
+    ...(given('base') && {
+      jobs: parseJobs('input ', given('jobs')),
+      spread: parseSpread('input ', { part: given('part'), folder: given('parts'), counts }),
+    }),
     baseline: given('baseline'),
     source: readPlanOptions(options),
     failOn: parseFailOn(
@@ -99,7 +106,7 @@ function suiteInputs(
 ): ActionInputs['suite'] {
   const [only, budget, part] = [given('only'), given('budget'), given('part')];
   if (!isSuite) {
-    const stray = ['only', 'budget', 'part', ...(given('base') ? [] : ['jobs'])].find(given);
+    const stray = ['only', 'budget', ...(given('base') ? [] : ['part', 'jobs'])].find(given);
     if (stray === undefined) return null;
     throw new UsageError(`input ${stray}: it needs suite: true`);
   }

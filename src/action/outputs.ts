@@ -25,7 +25,9 @@ export const actionOutputs = {
   comparison:
     "with base: better, same or worse than the base, or not-shown for a failure that was not shown to be the change's; blank without an answer",
   'upgrade-verdict': 'with base: the verdict of the upgrade, or skipped',
-  'base-commit': 'with find-base: the commit that the pull request was merged into',
+  'base-commit': 'with find-base or count-parts: the commit of the base',
+  parts:
+    'with count-parts: a JSON list with the index and the count of each wanted run; blank without any',
   'history-dir':
     'with history-token: the folder to upload as the new history; blank after an error',
   'history-days': 'with history-token: the retention-days for that upload',
@@ -48,7 +50,12 @@ export function reportOutputs(
   summaryFile: string,
 ): Omit<
   ActionOutputs,
-  'comment-file' | 'changed' | 'comparison' | 'upgrade-verdict' | `${'base' | 'history'}-${string}`
+  | 'comment-file'
+  | 'changed'
+  | 'comparison'
+  | 'upgrade-verdict'
+  | 'parts'
+  | `${'base' | 'history'}-${string}`
 > {
   return {
     verdict: report.verdict,

@@ -13,13 +13,14 @@ import type { RunsOptions } from '../trials/runs.ts';
 import { inBase, requireBase } from './base/base-checkout.ts';
 import { resolveBaseDependencies } from './base/base-dependencies.ts';
 import { isRevision, openGitBase } from './base/git-base.ts';
-import { checkChange } from './check-change.ts';
+import { checkChange, checkPart } from './check-change.ts';
 import type { ChangeRequest } from './context.ts';
+import type { PartResult } from './make-runs.ts';
 import type { ChangeResult } from './result.ts';
 
 type RefRequest = Pick<
   ChangeRequest,
-  'base' | 'planPath' | 'source' | 'failOn' | 'jobs' | 'permit'
+  'base' | 'planPath' | 'source' | 'failOn' | 'jobs' | 'permit' | 'spread'
 >;
 
 /** @param running null for the static part alone */
@@ -40,6 +41,12 @@ export async function checkAgainstRef(
     const text = `commit ${commit.slice(0, 12)}, the merge base of ${given.base} and HEAD${lack}`;
     return { ...result, notes: [...result.notes, { level: 'notice', title: 'base', text }] };
   });
+}
+
+export function partAgainstRef(given: RefRequest, running: RunsOptions): Promise<PartResult> {
+  const options = { ...running, invocation: invocationOf('run', given) };
+  const { signal } = running;
+  return withBase(given, signal, (request, plan) => checkPart(request, plan, options, signal));
 }
 
 export function invocationOf(

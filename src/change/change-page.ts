@@ -16,23 +16,21 @@ import { commentBytes, withinLimit } from '../report/markdown.ts';
 import { assumptionTexts } from '../report/text/assumptions.ts';
 import { writeOverview } from '../stored/overview.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
+import { stepTable } from './before-after.ts';
+import { caveatOf, headlineOf } from './opening.ts';
 import type { ChangeResult, Difference } from './result.ts';
 import {
   badgeOf,
   changeMarkdown,
   distinctDifferences,
-  failoverTitle,
   figuresOf,
-  isUnchecked,
+  hasReservation,
   itemsOf,
-  outageLines,
-  reservations,
   routineNotes,
   shownVerdict,
   stageNames,
   withoutInputs,
 } from './result-text.ts';
-import { headlineOf } from './standing.ts';
 
 const maxRows = 30;
 
@@ -79,15 +77,16 @@ function changeOverview(result: ChangeResult, reportDir: string): Overview {
     code: snippet?.text,
   }));
   const body = [
-    box('How to proceed', 'plain', ways),
+    caveatOf(result) ? html`<p>${caveatOf(result)}</p>` : nothing,
+    stepsMarkup(result),
     box('Why', 'fail', blocking),
     ...result.runs
       .filter(({ report }) => report.verdict !== 'pass')
       .map((run) => causes(run.report, `${relative(reportDir, run.reportDir) || '.'}/`)),
-    box('Warnings', 'inconclusive', warnings),
-    box(failoverTitle, 'plain', outageLines(result)),
-    box('Assumed', 'plain', assumptionTexts(result.assumes)),
     differenceTable(result.differences),
+    box('How to proceed', 'plain', ways),
+    box('Warnings', 'inconclusive', warnings),
+    box('Assumed', 'plain', assumptionTexts(result.assumes)),
     ...result.runs.map(
       (run) => html`<h2>${stageNames[run.stage]}</h2>${answerCards(figuresOf(run))}`,
     ),
@@ -98,19 +97,33 @@ function changeOverview(result: ChangeResult, reportDir: string): Overview {
   return {
     verdict: shownVerdict(result),
     badge: badgeOf(result),
-    isQualified: reservations(result) !== '' || isUnchecked(result),
+    isQualified: hasReservation(result),
     reason: headlineOf(result),
     body: () => body,
     notes: routineNotes(result),
   };
 }
 
-export function differenceTable(differences: readonly Difference[]): Markup {
-  const rows = distinctDifferences(differences).map(({ field, before, after, where, place }) => {
-    const value = (text: string | null) =>
-      text === null ? html`<td>(none)</td>` : html`<td><code>${text}</code></td>`;
-    return html`<tr><th scope="row">${field || place.object}</th>${value(before)}${value(after)}<td>${field || place.file ? where : null}</td></tr>`;
+function stepsMarkup({ steps }: ChangeResult): Markup {
+  const table = stepTable(steps);
+  if (!table) return nothing;
+  const rows = table.rows.map(([title, ...cells]) => {
+    const sides = cells.map(
+      (text) => html`<td class="${text.startsWith('fails') ? 'fail' : ''}">${text}</td>`,
+    );
+    return html`<tr><th scope="row">${title}</th>${sides}</tr>`;
   });
+  return html`${cardTable(null, ['step', ...table.heads.slice(1)], rows)}<p class="dim">${table.note}</p>`;
+}
+
+export function differenceTable(differences: readonly Difference[]): Markup {
+  const rows = distinctDifferences(differences).map(
+    ({ field, before, after, lines, where, place }) => {
+      const value = (text: string | null) =>
+        text === null ? html`<td>(none)</td>` : html`<td><code>${text}</code></td>`;
+      return html`<tr><th scope="row">${field || place.object}</th>${lines ? html`<td></td><td>${lines}</td>` : [value(before), value(after)]}<td>${field || place.file ? where : null}</td></tr>`;
+    },
+  );
   if (rows.length === 0) return nothing;
   const more = rows.length > maxRows ? html`<p>and ${rows.length - maxRows} more</p>` : nothing;
   return html`<h2>What changed</h2>${cardTable(null, ['What', 'Before', 'After', 'Where'], rows.slice(0, maxRows))}${more}`;

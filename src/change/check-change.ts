@@ -4,7 +4,9 @@ import { UsageError } from '../model/errors.ts';
 import { hasUpgrade, type Plan } from '../model/plan.ts';
 import { firstFew } from '../model/text/quantity.ts';
 import { refuseSharedCluster } from '../run/jobs/capacity.ts';
+import { isSameFailure } from '../trials/failures.ts';
 import type { RunsOptions } from '../trials/runs.ts';
+import { comparedSteps } from './before-after.ts';
 import type { Change } from './change.ts';
 import { writeChangePage, writeUnfinishedPage } from './change-page.ts';
 import { atChangedValue, differencesOf } from './compare/differences.ts';
@@ -13,9 +15,10 @@ import { readChange, withGuardsOfBase } from './compare/read-change.ts';
 import { editedPrograms } from './compare/render-edits.ts';
 import { unconfinedText } from './compare/weaker-plan.ts';
 import { type Block, type ChangeContext, type ChangeRequest, ChangeState } from './context.ts';
-import { makeRuns, type Standing } from './make-runs.ts';
-import type { ChangeResult } from './result.ts';
+import { makePart, makeRuns, type PartResult, type Standing } from './make-runs.ts';
+import type { ChangeResult, ComparedFailure } from './result.ts';
 import { differenceTexts } from './result-text.ts';
+import { planOfJob } from './spread.ts';
 import { comparisonOf, notesOnFailures } from './standing.ts';
 import { openingWithDecided } from './steps/gate.ts';
 import { gateLint, lintChange } from './steps/lint-change.ts';
@@ -31,7 +34,36 @@ export async function checkChange(
   running: RunsOptions | null,
   signal: AbortSignal,
 ): Promise<ChangeResult> {
-  const plan = await withGuardsOfBase(request, request.permit?.(given) ?? given, signal);
+  const { toTest, ofLint, resultOf } = await readAndLint(request, given, running, signal);
+  const { plan, state, change, hasNewRoutes } = toTest;
+  const soFar = (standing: Standing) => writeUnfinishedPage(plan.reportDir, resultOf(standing));
+  const result = resultOf(
+    ofLint || !running ? { state, block: ofLint } : await makeRuns(toTest, running, soFar),
+  );
+  const hasRun = !ofLint && (change.whyRun !== null || hasNewRoutes);
+  const page = running && writeChangePage(plan.reportDir, result, hasRun);
+  return page ? { ...result, page } : result;
+}
+
+/** A job before the deciding one. A change that lint blocks wants no run. */
+export async function checkPart(
+  request: ChangeRequest,
+  given: Plan,
+  running: RunsOptions,
+  signal: AbortSignal,
+): Promise<PartResult> {
+  const { toTest, ofLint } = await readAndLint(request, given, running, signal);
+  return ofLint ? { wanted: [], made: [] } : makePart(toTest, running);
+}
+
+async function readAndLint(
+  request: ChangeRequest,
+  given: Plan,
+  running: RunsOptions | null,
+  signal: AbortSignal,
+) {
+  const seeded = await planOfJob(request, given, signal);
+  const plan = await withGuardsOfBase(request, request.permit?.(seeded) ?? seeded, signal);
   refuseSharedCluster(plan, request.jobs ?? null);
   if (hasUpgrade(plan))
     throw new UsageError('a base adds the upgrade itself, so the plan must not name one');
@@ -74,6 +106,9 @@ export async function checkChange(
   const { assumes } = plan.setup;
   const resultOf = ({ state: given, block: stop }: Standing): ChangeResult => {
     const state = given.copy();
+    const isKnown = (cure: ComparedFailure) =>
+      state.failures.some((one) => isSameFailure(one, cure));
+    state.failures.push(...state.cures.filter((one) => !isKnown(one)));
     state.notes.unshift(...notesOnFailures(state.failures, stop !== null));
     const block = stop ?? gateGaps({ ...context, state });
     const { verdict, failures, notes, losesOldWrites } = state;
@@ -81,6 +116,7 @@ export async function checkChange(
       verdict,
       blocks: block !== null,
       failures,
+      steps: comparedSteps(state.observations),
       notes,
       curedFacts: [...state.curedFacts.difference(state.seenInChange)],
     };
@@ -114,13 +150,7 @@ export async function checkChange(
       waysThrough: block?.waysThrough ?? [],
     };
   };
-  const soFar = (standing: Standing) => writeUnfinishedPage(plan.reportDir, resultOf(standing));
-  const result = resultOf(
-    ofLint || !running ? { state, block: ofLint } : await makeRuns(toTest, running, soFar),
-  );
-  const hasRun = !ofLint && (whyRun !== null || hasNewRoutes);
-  const page = running && writeChangePage(plan.reportDir, result, hasRun);
-  return page ? { ...result, page } : result;
+  return { toTest, ofLint, resultOf };
 }
 
 function whyUntested(unappliedEdits: readonly string[]): string {
@@ -167,7 +197,7 @@ function scopeOfPass(
     return open && !other ? openingWithDecided(open, state, text) : text;
   }
   if (!isChanged && !hasNewRoutes) return 'Redis is unchanged';
-  if (!hasRun) return 'lint does not block this change, but only run --base tests it';
+  if (!hasRun) return 'only lint has read this change, and run --base tests it';
   if (!isChanged) return "Redis is unchanged, so only its clients' routes were tested";
   return upgradeVerdict === 'skipped'
     ? 'only a fresh install was tested'

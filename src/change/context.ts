@@ -2,12 +2,14 @@
 
 import type { FailoverFacts } from '../checker/failover-facts.ts';
 import type { Plan } from '../model/plan.ts';
+import type { Spread } from '../model/suite-part.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import type { FailOn } from '../model/verdict/warning.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import type { Planning } from '../trials/planner.ts';
 import type { Trial } from '../trials/trial.ts';
+import type { Observation } from './before-after.ts';
 import type { Change, ComparedChange } from './change.ts';
 import type {
   ChangeRun,
@@ -28,6 +30,8 @@ export interface ChangeRequest {
   readonly failOnInconclusive: boolean;
   /** How many runs may go side by side; by default, what the machine carries. */
   readonly jobs?: number | null;
+  /** Only for one of several jobs of a pipeline. */
+  readonly spread?: Spread | null;
   /** What the command's entry lets the plan of each side start, beyond what the flags allow. */
   readonly permit?: (plan: Plan) => Plan;
   /** Only for the Action: the lines of each input that shapes the plan. */
@@ -58,6 +62,9 @@ export class ChangeState {
   losesOldWrites = false;
   readonly failures: ComparedFailure[] = [];
   readonly runs: ChangeRun[] = [];
+  /** These two also have what runs showed that no verdict needed, so no verdict may read them. */
+  readonly observations: Observation[] = [];
+  readonly cures: ComparedFailure[] = [];
   readonly notes: Note[] = [];
   readonly curedFacts = new Set<string>();
   readonly warningsOfBase = new Set<string>();
@@ -71,10 +78,12 @@ export class ChangeState {
   }
 
   copy(): ChangeState {
-    const { failures, runs, notes, curedFacts, warningsOfBase } = this;
+    const { failures, runs, observations, cures, notes, curedFacts, warningsOfBase } = this;
     return Object.assign(new ChangeState(), this, {
       failures: [...failures],
       runs: [...runs],
+      observations: [...observations],
+      cures: [...cures],
       notes: [...notes],
       curedFacts: new Set(curedFacts),
       warningsOfBase: new Set(warningsOfBase),
@@ -97,7 +106,7 @@ export class ChangeState {
 
   /** It is only a notice if the stage had nothing to test. */
   skipped(stage: string, text: string, level: Note['level'] = 'warning'): void {
-    const note = { level, title: `${stage} skipped`, text, quotesInput: true } as const;
+    const note = { level, title: `${stage} skipped`, text, stage, quotesInput: true } as const;
     this.notes.push(level === 'warning' ? { ...note, isGap: true } : note);
   }
 }

@@ -3,31 +3,35 @@
 import { isOfRelease } from '../lint/catalogue.ts';
 import { regressionRule } from '../lint/rules/upgrade.ts';
 import { totalLines } from '../lint/text.ts';
-import { formatMs } from '../model/duration.ts';
 import { manualLink } from '../model/text/manual-link.ts';
 import type { Fix } from '../model/verdict/fix.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import { answers, answersMarkdown, answerText } from '../report/answers/answers.ts';
 import { lossOfPass } from '../report/answers/losses.ts';
 import { briefFile, briefPurpose, hasBrief } from '../report/brief.ts';
+import { causesOf } from '../report/causes.ts';
 import { caveatsOfRuns, firstFailure } from '../report/comment.ts';
 import { escapedCell as cell, folded, joinBlocks } from '../report/markdown.ts';
 import { caveats } from '../report/result-text.ts';
 import { evidenceBlocks } from '../report/summary-markdown.ts';
+import { markdownTable, terminalTable } from '../report/tables/tables.ts';
 import { assumptionLines } from '../report/text/assumptions.ts';
 import { shortCauseLines } from '../report/text/cause-lines.ts';
-import { placeText, snippetMarkdown } from '../report/text/fix-text.ts';
+import { placeText, snippetMarkdown, withFixes } from '../report/text/fix-text.ts';
 import { plural } from '../report/text/plural.ts';
 import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
 import { warningLink } from '../report/text/warning-text.ts';
 import { capitalised, lossMark, markedTitle } from '../report/verdict-marks.ts';
+import { stepTable } from './before-after.ts';
+import type { PartResult } from './make-runs.ts';
+import { caveatOf, firstWords, headlineOf } from './opening.ts';
 import type { ChangeResult, ChangeRun, Difference, UnblockingAdvice } from './result.ts';
-import { headlineOf } from './standing.ts';
 
 const maxFields = 8;
 const maxObjects = 4;
-/** What a reviewer reads of a comment. The titles of its folds bring that to 300 words. */
-const maxOpenWords = 250;
+/** What a reviewer reads of a comment beside its table, with room for the titles of its folds. */
+const maxOpenWords = 170;
+const maxFoldedWords = 1450;
 export const stageNames = {
   'fresh-install': 'Fresh install',
   upgrade: 'Upgrade from the base',
@@ -57,21 +61,17 @@ export function isUnchecked(result: ChangeResult): boolean {
   return shownVerdict(result) === 'pass' && changed && runs.length === 0 && !isRead;
 }
 
-/** What a reader of only the first line must know about a pass. */
-export function reservations(result: ChangeResult): string {
-  const { blocks, isCompared, runs, notes } = result;
-  const warnings = itemsOf(result).warnings.length;
-  const all = [
-    runs.map(({ report }) => lossOfPass(report)).findLast(Boolean),
-    notes.some(({ isWaiver }) => isWaiver) && 'with a waiver',
-    result.failover?.regressions.some(({ isWaived }) => !isWaived) && 'with a worse failover',
-    notes.some(({ isOldDefect }) => isOldDefect) && 'with an old defect',
-    isCompared
-      ? notes.some(({ isGap }) => isGap) && !isUnchecked(result) && 'partly untested'
-      : 'not compared with the base',
-    warnings > 0 && plural(warnings, 'warning'),
-  ];
-  return blocks ? '' : all.flatMap((text) => (text ? `, ${text}` : [])).join('');
+/** `, 2 warnings` for a pass that has them. */
+function warningCount(result: ChangeResult): string {
+  const { length } = itemsOf(result).warnings;
+  return result.blocks || length === 0 ? '' : `, ${plural(length, 'warning')}`;
+}
+
+/** Such a pass is not shown in green. */
+export function hasReservation(result: ChangeResult): boolean {
+  const hasLoss = result.runs.some(({ report }) => lossOfPass(report));
+  const isReserved = hasLoss || !result.isCompared || warningCount(result) !== '';
+  return !result.blocks && (isReserved || isUnchecked(result));
 }
 
 /** Drops the texts that quote the user's input, because a CI system masks no secret in a file or comment. */
@@ -130,21 +130,28 @@ export function itemsOf({ lint, routes, failover, runs, notes, warningsOfBase }:
   return { blocking: [], warnings: [], notices: [], ofBase: [], ...groups };
 }
 
-/** Each difference once, with its places as text, because a chart repeats a label on every object. */
+/**
+ * Each difference once, with its places as text, because a chart repeats a label on every object. A
+ * script is one difference, with the number of its changed lines.
+ */
 export function distinctDifferences(differences: readonly Difference[]) {
-  const same = Map.groupBy(differences, ({ field, before, after, place }) =>
-    JSON.stringify([field || place.object, before, after]),
+  const same = Map.groupBy(differences, ({ field, before, after, place, isOfScript }) =>
+    JSON.stringify(isOfScript ? [field, place.object] : [field || place.object, before, after]),
   );
   return [...same.values()].flatMap(([first, ...others]) => {
     if (!first) return [];
     // The template of a downloaded chart is no place to edit.
     const place = first.place.template ? { object: first.place.object } : first.place;
-    const more = others.length > 0 ? ` and ${others.length} more` : '';
-    return { ...first, where: placeText(place) + more };
+    const lines = first.isOfScript ? `${plural(others.length + 1, 'line')} changed` : null;
+    const more = others.length > 0 && !lines ? ` and ${others.length} more` : '';
+    return { ...first, lines, where: placeText(place) + more };
   });
 }
 
-export function differenceTexts(differences: readonly Difference[]): readonly string[] {
+export function differenceTexts(
+  differences: readonly Difference[],
+  max = maxFields,
+): readonly string[] {
   const whole = (verb: string, side: 'before' | 'after'): readonly string[] => {
     const some = differences.filter((one) => one.field === '' && one[side] === null);
     const names = firstOf(
@@ -155,26 +162,15 @@ export function differenceTexts(differences: readonly Difference[]): readonly st
   };
   const fields = distinctDifferences(differences.filter(({ field }) => field !== ''));
   const texts = fields.map(
-    ({ field, before, after, where }) =>
-      `${field}: ${before ?? '(none)'} → ${after ?? '(none)'}, at ${where}`,
+    ({ field, before, after, lines, where }) =>
+      `${field}: ${lines ?? `${before ?? '(none)'} → ${after ?? '(none)'}`}, at ${where}`,
   );
-  return [...whole('removes', 'after'), ...whole('adds', 'before'), ...firstOf(texts, maxFields)];
+  return [...whole('removes', 'after'), ...whole('adds', 'before'), ...firstOf(texts, max)];
 }
 
 function firstOf(texts: readonly string[], max: number): readonly string[] {
   return texts.length > max ? [...texts.slice(0, max), `and ${texts.length - max} more`] : texts;
 }
-
-/** One sample of each side, so it decides nothing. */
-export function outageLines({ failover }: ChangeResult): readonly string[] {
-  const { baseOutageMs = null, outageMs = null } = failover ?? {};
-  if (baseOutageMs === null || outageMs === null) return [];
-  return [
-    `One deletion of the master stopped writes for ${formatMs(baseOutageMs)} in the base, and for ${formatMs(outageMs)} with the change`,
-  ];
-}
-
-export const failoverTitle = 'Failover, before and after';
 
 export function figuresOf({ report }: ChangeRun) {
   return answers(report, null)
@@ -232,6 +228,46 @@ function foldedBeyond(words: number, sections: readonly string[]): readonly stri
   });
 }
 
+/** Leaves out each fold that does not fit. A snippet is whole or absent. */
+function withinFoldedWords(blocks: readonly string[]): readonly string[] {
+  let left = maxFoldedWords;
+  const kept = blocks.filter((text) => {
+    const words = text.startsWith('<details>') ? wordsIn(text) : 0;
+    if (words > left) return false;
+    left -= words;
+    return true;
+  });
+  return [...kept, 'The report has the rest: open its index.html.'];
+}
+
+/** The first cause of a block with its fix, in a few words. */
+function shortCause(result: ChangeResult): string {
+  const [cause] = [
+    ...itemsOf(result).blocking.map(({ message, fix }) => ({ text: message, fix })),
+    ...result.runs
+      .filter(({ report }) => result.blocks && report.verdict !== 'pass')
+      .flatMap(({ report }) => withFixes(causesOf(report)).filter(({ expected }) => !expected))
+      .toSorted((a, b) => Number(!a.fix) - Number(!b.fix)),
+  ];
+  if (!cause) return '';
+  const { summary, place } = cause.fix ?? {};
+  const where = place ? ` At ${cell(placeText(place))}.` : '';
+  return [
+    `- **Cause:** ${cell(firstWords(cause.text, 40))}`,
+    ...(summary ? [`- **Fix:** ${cell(firstWords(summary, 35))}.${where}`] : []),
+    ...differenceTexts(result.differences, 1)
+      .slice(0, 1)
+      .map((text) => `- **Changed:** ${cell(text)}`),
+  ].join('\n');
+}
+
+function tableMarkdown({ steps }: ChangeResult): string {
+  const table = stepTable(steps);
+  if (!table) return '';
+  const rows = table.rows.map((row) => row.map((text) => cell(text).replace(/^fails/, '❌ fails')));
+  return joinBlocks([markdownTable(table.heads, rows).join('\n'), table.note]);
+}
+
 /** @param baseline the comparison with one, as Markdown */
 export function changeMarkdown(
   given: ChangeResult,
@@ -241,16 +277,22 @@ export function changeMarkdown(
   const result = form === 'comment' ? withoutInputs(given) : given;
   const { runs, lint } = result;
   const { blocking, warnings, notices, ofBase } = itemsOf(result);
-  const [verdict, reserved] = [shownVerdict(result), reservations(result)];
-  const judged = verdict === 'pass' && reserved ? `${lossMark} Pass` : markedTitle(verdict);
+  const verdict = shownVerdict(result);
+  const judged =
+    verdict === 'pass' && hasReservation(result) ? `${lossMark} Pass` : markedTitle(verdict);
   const title = isUnchecked(result) ? `${lossMark} Not checked` : judged;
   const bullets = (texts: readonly string[]) => texts.map((text) => `- ${cell(text)}`);
-  const details = runs.map(({ report }) => evidenceBlocks(report, form === 'summary'));
-  const top = [
-    `## ${title}${reserved}: ${cell(headlineOf(result))}`,
+  const details = runs.map(({ report }) => evidenceBlocks(report));
+  const opening = [
+    `## ${title}${warningCount(result)}: ${cell(headlineOf(result))}`,
+    cell(caveatOf(result)),
+  ];
+  const advice = [
     bullets(assumptionLines(result.assumes)).join('\n'),
+    shortCause(result),
     waysMarkdown(result.waysThrough),
   ];
+  const top = [...opening, tableMarkdown(result), ...advice];
   const sections = [
     section('What changed', bullets(differenceTexts(result.differences))),
     section('Why', blocking.map(itemMarkdown)),
@@ -266,19 +308,25 @@ export function changeMarkdown(
       'Warnings of lint and of the runs',
       warnings.filter(({ link }) => link).map(itemMarkdown),
     ),
-    section(failoverTitle, outageLines(result)),
-    ...runs.map((run) => section(stageNames[run.stage], [answersMarkdown(figuresOf(run))])),
-    section('Notes', [
-      ...notices.map(itemMarkdown),
-      ...caveatsOfRuns(runs.map(({ report }) => report)),
-    ]),
   ];
+  const notes = [...notices.map(itemMarkdown), ...caveatsOfRuns(runs.map(({ report }) => report))];
+  const alsoInBase = ofBase.map(itemMarkdown);
+  if (form === 'comment') {
+    // A block has said its cause already, and its waiver must be the last thing to read.
+    const words = result.blocks ? 0 : maxOpenWords - wordsIn([...opening, ...advice].join(' '));
+    const rest = [
+      ...foldedBeyond(words, sections),
+      folded('Notes', notes),
+      folded('Also in the base', alsoInBase),
+    ];
+    return `${joinBlocks([...top, ...(runs.length > 0 ? withinFoldedWords(rest) : rest)])}\n`;
+  }
   const blocks = [
     ...top,
-    ...(form === 'comment'
-      ? foldedBeyond(maxOpenWords - wordsIn(top.join(' ')), sections)
-      : sections),
-    folded(`Also in the base: ${idsOf(ofBase)}`, ofBase.map(itemMarkdown)),
+    ...sections,
+    ...runs.map((run) => section(stageNames[run.stage], [answersMarkdown(figuresOf(run))])),
+    section('Notes', notes),
+    folded(`Also in the base: ${idsOf(ofBase)}`, alsoInBase),
     folded('What lint read', lint && result.changed ? bullets(totalLines(lint)) : []),
     ...runs.map(({ stage }, at) => {
       const own = details[at]?.filter((block) => !details[at - 1]?.includes(block)) ?? [];
@@ -290,23 +338,41 @@ export function changeMarkdown(
 
 /** @param verbose also prints the warnings that the base has too */
 export function changeLines(result: ChangeResult, verbose = false): readonly Line[] {
-  const whole = `${badgeOf(result)}: ${headlineOf(result)}`;
-  // The later lines are indented by the label, so a long badge gives only its first word.
-  const [label = ''] = /^.{1,24}?: |^\S+ /.exec(whole) ?? [];
+  const label = `${badgeOf(result)}: `;
+  const tone = hasReservation(result) ? 'open' : verdictTones[shownVerdict(result)];
+  const caveat = caveatOf(result);
   return [
-    ...labelled(label, whole.slice(label.length), {
-      tone:
-        reservations(result) || isUnchecked(result) ? 'open' : verdictTones[shownVerdict(result)],
-    }),
+    ...labelled(label, headlineOf(result), { tone }),
+    ...(caveat ? labelled(' '.repeat(label.length), caveat) : []),
+    ...tableLines(result),
     ...detailLines(result, verbose),
     ...(result.page ? ['', `page: ${result.page}`] : []),
+  ];
+}
+
+function tableLines({ steps }: ChangeResult): readonly Line[] {
+  const table = stepTable(steps);
+  if (!table) return [];
+  const narrow = table.rows.flatMap(([title, base, change]) => [
+    `  ${title}`,
+    `    base:        ${base}`,
+    `    this change: ${change}`,
+  ]);
+  return ['', { wide: terminalTable(table.heads, table.rows, '  '), narrow }, `  ${table.note}`];
+}
+
+/** The result of a job before the deciding one. */
+export function partLines({ wanted, made }: PartResult): readonly Line[] {
+  return [
+    `${plural(wanted.length, 'run')} wanted${wanted.length > 0 ? `: ${wanted.join(', ')}` : ''}`,
+    ...(made.length > 0 ? [`made ${made.join(', ')}, which the deciding job judges`] : []),
   ];
 }
 
 export function badgeOf(result: ChangeResult): string {
   return (
     (isUnchecked(result) ? 'NOT CHECKED' : shownVerdict(result).toUpperCase()) +
-    reservations(result)
+    warningCount(result)
   );
 }
 
@@ -326,6 +392,10 @@ function detailLines(result: ChangeResult, verbose: boolean): readonly Line[] {
   const failed = runs.filter(({ report }) => report.verdict !== 'pass');
   return [
     ...indented(assumptionLines(result.assumes)),
+    ...part('Why', [
+      ...blocking.flatMap(itemLines),
+      ...failed.flatMap(({ report }) => shortCauseLines(report)),
+    ]),
     ...part('What changed', indented(differenceTexts(result.differences))),
     ...part(
       'How to proceed',
@@ -334,12 +404,7 @@ function detailLines(result: ChangeResult, verbose: boolean): readonly Line[] {
         ...code(snippet?.text),
       ]),
     ),
-    ...part('Why', [
-      ...blocking.flatMap(itemLines),
-      ...failed.flatMap(({ report }) => shortCauseLines(report)),
-    ]),
     ...part('Warnings', warnings.flatMap(itemLines)),
-    ...part(failoverTitle, indented(outageLines(result))),
     ...part(
       'Also in the base',
       verbose ? ofBase.flatMap(itemLines) : indented([idsOf(ofBase)].filter(Boolean)),

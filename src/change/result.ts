@@ -1,6 +1,6 @@
 import type { LintFinding, LintResult } from '../lint/result.ts';
 import type { Report } from '../model/report.ts';
-import type { Finding } from '../model/verdict/finding.ts';
+import type { CheckId, Finding } from '../model/verdict/finding.ts';
 import type { Place, Snippet } from '../model/verdict/fix.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import type { Failure } from '../trials/failures.ts';
@@ -11,10 +11,12 @@ export interface ChangeResult {
   /** Whether the check fails. `fail-on` can block a change whose verdict is a pass. */
   readonly blocks: boolean;
   readonly reason: string;
-  /** Null if the sides were not compared, or the check ended without an answer. */
+  /** Null if the base did not run, or the check ended without an answer. */
   readonly comparison: Comparison | null;
   /** What the runs of either side failed. */
   readonly failures: readonly ComparedFailure[];
+  /** What each side did in each step that ran. */
+  readonly steps: readonly ComparedStep[];
   /** Lint's errors, and the kinds of a worse failover, that only the base has. */
   readonly curedFacts: readonly string[];
   /** Whether the rollout lost writes that a restart of the base would lose too. */
@@ -59,6 +61,25 @@ export interface ComparedFailure extends Failure {
   readonly base: Tally;
 }
 
+export interface ComparedStep {
+  /** As in `failures`. */
+  readonly step: string;
+  /** What happened, in plain words. */
+  readonly title: string;
+  /** One entry for each run that met the step. */
+  readonly base: readonly StepResult[];
+  readonly change: readonly StepResult[];
+}
+
+export interface StepResult {
+  readonly failed: readonly CheckId[];
+  /** Whether a check stayed undecided. */
+  readonly isOpen: boolean;
+  readonly isHandover: boolean;
+  /** Left out without a fault under load. */
+  readonly impact?: NonNullable<Report['faults'][number]['impact']>;
+}
+
 interface Tally {
   readonly failed: number;
   readonly runs: number;
@@ -71,6 +92,8 @@ export interface Difference {
   readonly before: string | null;
   readonly after: string | null;
   readonly place: Place;
+  /** It is one line of a script, or of another text that is no setting. */
+  readonly isOfScript?: true;
 }
 
 export interface FailoverComparison {
@@ -131,6 +154,8 @@ export interface Note {
   readonly isOldDefect?: true;
   /** Whether a part of the change went untested. */
   readonly isGap?: true;
+  /** The stage that was skipped. */
+  readonly stage?: string;
   /** The text may quote an input with a secret, which a CI system masks in no file. */
   readonly quotesInput?: true;
 }

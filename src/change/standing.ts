@@ -1,15 +1,18 @@
-/** How the change stands against its base, for the first line and its notes. Pure. */
+/** How the change stands against its base, and the notes on its failures. Pure. */
 
 import { type Failure, noMaster } from '../trials/failures.ts';
 import type { ChangeResult, ComparedFailure, Comparison, Note } from './result.ts';
 
 type State = ComparedFailure['state'];
-type Found = Pick<ChangeResult, 'failures' | 'curedFacts' | 'notes' | 'verdict' | 'blocks'>;
+type Found = Pick<
+  ChangeResult,
+  'failures' | 'steps' | 'curedFacts' | 'notes' | 'verdict' | 'blocks'
+>;
 
 const inState = ({ failures }: Pick<Found, 'failures'>, ...states: State[]) =>
   failures.filter(({ state }) => states.includes(state));
 
-/** @returns null if the check ended without an answer */
+/** @returns null if the check ended without an answer, or the base has not met every step */
 export function comparisonOf(found: Found, isBlamed: boolean): Comparison | null {
   const passes = found.verdict === 'pass' && !found.blocks;
   if (isBlamed || (passes && found.notes.some(({ isWaiver }) => isWaiver))) return 'worse';
@@ -20,7 +23,8 @@ export function comparisonOf(found: Found, isBlamed: boolean): Comparison | null
     ({ check, change }) => check === 'topology-formed' && change.failed > 0,
   );
   if (forms && inState(found, 'cured').length + found.curedFacts.length > 0) return 'better';
-  return inState(found, 'unreached').length > 0 ? 'not-shown' : 'same';
+  if (inState(found, 'unreached').length > 0) return 'not-shown';
+  return found.steps.every(({ base }) => base.length > 0) ? 'same' : null;
 }
 
 const checksOf = (failures: readonly Failure[]): string =>
@@ -44,30 +48,6 @@ export function countedTexts(failures: readonly ComparedFailure[]): readonly str
 export function gapTexts(gaps: readonly Failure[]): string {
   const steps = [...Map.groupBy(gaps, ({ step }) => step)];
   return steps.map(([step, same]) => `${checksOf(same)} in ${step}`).join('; ');
-}
-
-/** The first line after the verdict. */
-export function headlineOf(result: ChangeResult): string {
-  const { comparison, reason, curedFacts, changed, losesOldWrites } = result;
-  const first = (...states: State[]) => countedTexts(inState(result, ...states))[0];
-  const withDetail = (words: string, detail: string | undefined, link = ': ') =>
-    detail ? `${words}${link}${detail}` : words;
-  const standings = {
-    better: withDetail(
-      'better than the base',
-      first('cured') ?? curedFacts.join(', '),
-      ': it cures ',
-    ),
-    same: 'the same as the base',
-    worse: withDetail('worse than the base', first('new'), ': it fails '),
-    'not-shown': withDetail(
-      "a failure was not shown to be this change's",
-      first('unproven', 'unreached'),
-    ),
-  };
-  const standing = comparison && (changed || comparison !== 'same') ? standings[comparison] : null;
-  const loss = losesOldWrites && 'deploying it can lose writes through the old pods';
-  return [standing, loss, reason].filter(Boolean).join('; ');
 }
 
 /** What a reader must know of the failures that block nothing. */

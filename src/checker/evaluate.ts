@@ -182,6 +182,7 @@ export function judge({ run, clients = [], eventLines, ...analysis }: JoinedEvid
       victims.map(({ record }) => asAttempt(run, superseded, record)),
     ),
     lost,
+    analysis.rollbacks,
   );
   // A failure that the plan asks for still counts as a failed failover.
   // A client library's failure does not.

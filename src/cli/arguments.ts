@@ -3,7 +3,7 @@ import { parseDurationMs } from '../model/duration.ts';
 import { UsageError } from '../model/errors.ts';
 import type { TopologyName } from '../model/plan.ts';
 import { parseJobs, parseSelection, type SuiteSelection } from '../model/suite.ts';
-import { type Part, parsePart } from '../model/suite-part.ts';
+import { type Part, parsePart, parseSpread, type Spread } from '../model/suite-part.ts';
 import { didYouMean } from '../model/text/suggestion.ts';
 import { defaultFailOn, type FailOn, parseFailOn } from '../model/verdict/warning.ts';
 import { type PlanOption, type PlanSource, readPlanOptions } from '../plan/plan-source.ts';
@@ -36,6 +36,7 @@ export type Invocation =
       readonly failOn: FailOn;
       readonly verifyFix: boolean;
       readonly jobs?: number | null;
+      readonly spread?: Spread;
       readonly baseRef?: string;
     } & Output)
   | ({
@@ -88,6 +89,7 @@ export type Invocation =
   | { readonly command: 'schema'; readonly of: 'plan' | 'report' }
   | ({
       readonly command: 'init';
+      readonly singleJob: boolean;
       readonly planPath: string | null;
       readonly flags: PlanSource;
       readonly action: string | null;
@@ -228,14 +230,19 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
     verbose: switchOf(flags, 'verbose'),
   };
   const base = flags.has('base') && { baseRef: onceOf(flags, 'base', '') };
+  const given = (name: string) => (flags.has(name) ? onceOf(flags, name, '') : null);
   const isLinted = command === 'lint' || base !== false;
   const level = onceOf(flags, 'fail-on', defaultFailOn(command === 'lint'));
   const failOn = parseFailOn('--fail-on', level, isLinted);
   switch (command) {
     case 'run':
-    case 'plan':
+    case 'plan': {
       if (flags.has('jobs') && !base)
         throw new UsageError('--jobs: a plain run is one job; it is for suite and run --base');
+      const [part = null, folder = null] = ['part', 'parts'].map(given);
+      const spread = parseSpread('--', { part, folder, counts: switchOf(flags, 'count-parts') });
+      if (spread && !base)
+        throw new UsageError('a plain run has no parts; they are for suite and run --base');
       return {
         command,
         planPath: operands[0] ?? null,
@@ -243,9 +250,11 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         failOn,
         verifyFix: switchOf(flags, 'verify-fix'),
         ...(flags.has('jobs') && { jobs: parseJobs('--', onceOf(flags, 'jobs', '')) }),
+        ...(spread && { spread }),
         ...base,
         ...output,
       };
+    }
     case 'lint': {
       const annotations = switchOf(flags, 'annotations');
       if (annotations && output.json) {
@@ -299,7 +308,6 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
       };
     }
     case 'suite': {
-      const given = (name: string) => (flags.has(name) ? onceOf(flags, name, '') : null);
       const selection = parseSelection('--', {
         only: given('only'),
         budget: given('budget'),
@@ -375,6 +383,7 @@ function invocation(command: CommandName, { operands, flags }: Words): Invocatio
         snapshot,
         live: switchOf(flags, 'live'),
         all,
+        singleJob: switchOf(flags, 'single-job'),
         ...output,
       };
     }

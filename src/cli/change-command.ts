@@ -1,9 +1,10 @@
-import { checkAgainstRef } from '../change/against-ref.ts';
+import { checkAgainstRef, partAgainstRef } from '../change/against-ref.ts';
 import { judgeEdits } from '../change/cure/judge-edits.ts';
 import { cureLines } from '../change/cure/text.ts';
-import { changeLines, shownVerdict } from '../change/result-text.ts';
+import { changeLines, partLines, shownVerdict } from '../change/result-text.ts';
 import { writeSarif } from '../lint/sarif.ts';
 import { allowingPrograms } from '../model/release-file.ts';
+import type { Spread } from '../model/suite-part.ts';
 import { exitCodes } from '../model/verdict/verdict.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import { stateDir } from '../platform/state-dir.ts';
@@ -18,6 +19,7 @@ interface ChangeInvocation extends RunOutput {
   readonly planPath: string | null;
   readonly flags: PlanSource;
   readonly jobs?: number | null;
+  readonly spread?: Spread | null;
   readonly sarif?: string | null;
   readonly annotations?: boolean;
 }
@@ -31,11 +33,16 @@ export async function changeCommand(
   const { command, planPath, flags: source, failOn, verifyFix, sarif, jobs = null } = invocation;
   const progress = command === 'run' ? progressOf(invocation) : null;
   const launchOf = ({ isMain }: RunHead) => (verifyFix && isMain ? verifyingFix(launch) : launch);
-  const result = await checkAgainstRef(
-    { base, planPath, source, failOn, jobs, ...(progress && { permit: allowingPrograms }) },
-    progress && { stateDir: stateDir(), progress, signal, launchOf },
-    signal,
-  ).finally(() => progress?.end());
+  const { spread = null } = invocation;
+  const permit = progress && { permit: allowingPrograms };
+  const request = { base, planPath, source, failOn, jobs, spread, ...permit };
+  const running = progress && { stateDir: stateDir(), progress, signal, launchOf };
+  if (running && spread?.part) {
+    const part = await partAgainstRef(request, running).finally(() => running.progress.end());
+    printResult(part, invocation.json, partLines);
+    return 0;
+  }
+  const result = await checkAgainstRef(request, running, signal).finally(() => progress?.end());
   if (sarif && result.lint) await writeSarif(sarif, result.lint);
   if (invocation.annotations)
     (await import('../action/lint-step.ts')).annotateFindings(result.lint?.findings ?? []);

@@ -230,6 +230,15 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
         ...jobs,
         description: 'with --base: make this many runs side by side',
       },
+      {
+        ...own('part', 'with --base: only make share I of the wanted runs, for a later job'),
+        placeholder: 'I/N',
+      },
+      {
+        ...own('parts', "with --base: take over the runs in this folder of earlier jobs' reports"),
+        placeholder: 'DIR',
+      },
+      own('count-parts', 'with --base: only name the runs that the check wants next'),
       verifyFix,
       failOn,
       json,
@@ -378,6 +387,7 @@ export const commands: Readonly<Record<CommandName, CommandSpec>> = {
         .filter(({ plan }) => plan === 'namespace')
         .map((flag) => ({ ...flag, description: "with --live or --snapshot: Redis's namespace" })),
       own('all', 'write a plan for each set-up in the repository, and workflows that run them all'),
+      own('single-job', 'write a check that makes all its runs on one runner'),
       action,
       json,
     ],

@@ -63,7 +63,7 @@ function isFound(folder: string, path: string): boolean {
 
 /** Where a flag's text has paths. */
 const pathsOfFlags: readonly (readonly [flag: RegExp, paths: RegExp])[] = [
-  [/^((to-)?(manifests|chart)|kubeconfig|pod-patch|report-dir|sarif)$/, /.+/g],
+  [/^((to-)?(manifests|chart)|kubeconfig|pod-patch|report-dir|sarif|parts)$/, /.+/g],
   [/^base$/, /^\..*/g],
   [/^(to-)?values$/, /[^,\n]+/g],
   [/^set-file$/, /(?<==)[^,]+/g],

@@ -197,7 +197,7 @@ export const ruleLimits: LimitsById<string> = {
     'The rule accepts a preStop hook that waits for the failover, however briefly. It reports a hook with `SENTINEL FAILOVER` only if that hook also pauses writes.',
   ],
   'destructive-command-added': [
-    'A new destructive command, such as `FLUSHALL` in a Job, is only a warning, unless you set `fail-on: warning`. A command inside an image is not seen.',
+    'A command inside an image is not seen, nor a job that deletes files on the claim. A flush counts whatever condition the script puts around it.',
   ],
   'claims-left-behind': [
     'Lint does not compare the PersistentVolumeClaims that an operator creates. It also misses that Redis leaves its volumes behind when it moves to or from the namespace `default`, or a namespace that the manifests do not name. Set `fail-on: warning`, so that the skipped upgrade fails the step.',

@@ -3,6 +3,7 @@
 import { isAbsolute, relative, resolve } from 'node:path';
 import { isDrill } from '../fault/catalogue.ts';
 import { UsageError } from '../model/errors.ts';
+import { whyOneRunner } from '../model/provider-traits.ts';
 import type { PlanSource } from '../plan/plan-source.ts';
 import { ownSource } from '../plan/source-fields.ts';
 import { pathKind } from '../platform/files.ts';
@@ -22,6 +23,7 @@ interface Options extends Advisers {
   readonly flags: PlanSource;
   readonly action: string;
   readonly isDefaultAction: boolean;
+  readonly singleJob?: boolean;
 }
 
 /**
@@ -31,7 +33,7 @@ interface Options extends Advisers {
 export async function initWrittenPlan(
   root: string,
   given: string,
-  { flags, action, isDefaultAction, checkPlan }: Options,
+  { flags, action, isDefaultAction, singleJob, checkPlan }: Options,
   signal: AbortSignal,
 ): Promise<InitResult> {
   const path = relative(root, resolve(root, given));
@@ -80,8 +82,9 @@ export async function initWrittenPlan(
     renders: render !== undefined,
     isDrill: isDrill(resolved),
     reportDir: values.reportDir,
+    needsOneRunner: whyOneRunner(resolved) !== null,
   };
-  const texts = workflowTexts(root, action, [plan]);
+  const texts = workflowTexts(root, action, [plan], singleJob);
   signal.throwIfAborted();
   writeNew(root, texts);
   const found = `the plan ${path}`;
@@ -95,7 +98,7 @@ export async function initWrittenPlan(
     written: Object.keys(texts),
     next: [
       tryStep(path, checked.needsKind !== null),
-      ...workflowSteps(Object.keys(texts), [plan], isDefaultAction ? action : null),
+      ...workflowSteps(Object.keys(texts), [plan], isDefaultAction ? action : null, singleJob),
     ],
     otherWays: [],
   };

@@ -38,6 +38,8 @@ export interface InitOptions extends Advisers {
   readonly action: string | null;
   /** Whether several set-ups get a plan each, instead of being listed. */
   readonly all?: boolean;
+  /** Whether the check makes all its runs on one runner. */
+  readonly singleJob?: boolean;
   /** The path of a rendering or an export, which is then the whole source. */
   readonly snapshot?: string | null;
   /** Whether the source is a running Redis, which the flags name. */
@@ -76,7 +78,7 @@ export async function init(
     const { runHelmfile: _helmfile, runRender: _render, ...settings } = options.flags.values;
     if (options.all || options.snapshot || options.live || Object.keys(settings).length > 0) {
       throw new UsageError(
-        `init: the workflows run ${options.planPath} as it is; give only --action, --run-render or --run-helmfile beside it`,
+        `init: the workflows run ${options.planPath} as it is; give only --action, --single-job, --run-render or --run-helmfile beside it`,
       );
     }
     const { planPath: path, action: given } = options;
@@ -93,9 +95,9 @@ export async function init(
     throw new UsageError('init: a cluster and its login are only for --live; add that flag');
   }
   if (live || snapshot !== null) {
-    if (options.all || options.action !== null) {
+    if (options.all || options.singleJob || options.action !== null) {
       throw new UsageError(
-        `${live ? '--live' : '--snapshot'} writes one plan and no workflow; leave out --all and --action`,
+        `${live ? '--live' : '--snapshot'} writes one plan and no workflow; leave out --all, --single-job and --action`,
       );
     }
     return snapshot === null
@@ -136,7 +138,7 @@ export async function init(
         planText(path, plan.values, plan.comments, plan.clients),
       ]),
     ),
-    ...workflowTexts(root, action, files),
+    ...workflowTexts(root, action, files, options.singleJob),
   };
   signal.throwIfAborted();
   writeNew(root, texts);
@@ -161,7 +163,12 @@ export async function init(
     next: [
       ...new Set(advice),
       ...nextSteps(files),
-      ...workflowSteps(Object.keys(texts), files, options.action === null ? action : null),
+      ...workflowSteps(
+        Object.keys(texts),
+        files,
+        options.action === null ? action : null,
+        options.singleJob,
+      ),
     ],
     otherWays: isUnfinished ? otherWays : [],
     ...(isUnfinished && { agentPrompt: agentPrompt() }),

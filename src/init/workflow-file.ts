@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Document, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
+import { type Document, parseDocument, type Scalar, type YAMLMap, type YAMLSeq } from 'yaml';
 import { projectFolder } from '../kube/shipped-files.ts';
 import { UsageError } from '../model/errors.ts';
 import { toolRepository } from '../model/repository.ts';
@@ -26,11 +26,14 @@ export interface WorkflowPlan {
   /** The suite has no row for a restore drill, so the nightly also runs the plan itself. */
   readonly isDrill?: boolean;
   readonly reportDir?: string | undefined;
+  /** Whether all its runs must be on one runner. */
+  readonly needsOneRunner?: boolean;
 }
 
-/** The index of the Action among the example's steps. The upload follows it. */
-const actionStep = 2;
 const matrixJob = 'plan';
+const decidingJob = 'decide';
+/** Each has five jobs in the file, and more plans than this fill a free account's runners anyway. */
+const maxSpreadPlans = 20;
 /** GitHub refuses a larger matrix. */
 const maxPlans = 256;
 
@@ -55,30 +58,96 @@ echo "$PWD" >> "$GITHUB_PATH"
 `,
 };
 
+/** Whether the check gives each run a job of its own. */
+export function isSpread(plans: readonly WorkflowPlan[], singleJob = false): boolean {
+  return !singleJob && plans.length <= maxSpreadPlans && !plans.some((one) => one.needsOneRunner);
+}
+
 /**
- * The shipped example workflow for these plans; for several, a matrix.
+ * The shipped example workflow for these plans.
  * @throws UsageError for plans that a workflow cannot name
  */
-export function workflowText(action: string, plans: readonly WorkflowPlan[]): string {
+export function workflowText(
+  action: string,
+  plans: readonly WorkflowPlan[],
+  singleJob = false,
+): string {
   requireUsable(plans);
-  const document = readExample('pull-request.yml', action);
-  const step = ['jobs', requiredCheck, 'steps', actionStep];
-  const base = document.getIn([...step, 'with', 'base']);
-  const isSeveral = plans.length > 1;
-  const plan = isSeveral ? expression('matrix.plan') : plans[0]?.path;
-  document.setIn([...step, 'with'], document.createNode({ plan, base }));
-  const steps = document.getIn(step.slice(0, -1)) as YAMLSeq<YAMLMap>;
-  if (plans.some(({ renders }) => renders)) markInstallation(steps, actionStep);
-  if (isSeveral) makeMatrix(document, plans);
-  if (plans.some(({ needsHelmfile }) => needsHelmfile)) {
-    steps.items.splice(actionStep, 0, document.createNode(installHelmfile));
-  }
-  if (plans.some(({ needsSubmodules }) => needsSubmodules)) fetchSubmodules(document, steps);
+  const document = (isSpread(plans, singleJob) ? spreadWorkflow : singleJobWorkflow)(action, plans);
   document.commentBefore = [
     ' A pull request that changes Redis is linted, and has to survive the loss of a master and the',
     ` upgrade from the base branch. Any other passes without a run. Require the check ${requiredCheck}.`,
   ].join('\n');
   return document.toString({ lineWidth: 0, nullStr: '' });
+}
+
+function singleJobWorkflow(action: string, plans: readonly WorkflowPlan[]): Document {
+  const document = readExample('single-job.yml', action);
+  const job = document.getIn(['jobs', requiredCheck]) as YAMLMap;
+  const isSeveral = plans.length > 1;
+  adaptJob(document, job, isSeveral ? expression('matrix.plan') : (plans[0]?.path ?? ''), plans);
+  if (isSeveral) makeMatrix(document, job, action, plans);
+  return document;
+}
+
+/** A matrix job has one set of outputs, so each plan gets jobs of its own. */
+function spreadWorkflow(action: string, plans: readonly WorkflowPlan[]): Document {
+  const document = readExample('pull-request.yml', action);
+  const gate = document.getIn(['jobs', requiredCheck]) as YAMLMap;
+  const suffixes = plans.map((_, at) => (plans.length > 1 ? `-${at + 1}` : ''));
+  const jobs = plans.flatMap((plan, at) => {
+    const own = readExample('pull-request.yml', action, (text) =>
+      text
+        .replace(
+          /(?<=^ {2}|needs\.|needs: .*)\b(plan|deploy|decide)(-more)?\b/gm,
+          `$&${suffixes[at]}`,
+        )
+        .replace(/(?<=: redis-chaos)(?=-part-)/g, suffixes[at] ?? '')
+        .replace(/redis-chaos-report/, plans.length > 1 ? `$&-${plan.name}` : '$&'),
+    ).get('jobs') as YAMLMap<Scalar, YAMLMap>;
+    const pairs = own.items.slice(0, -1);
+    for (const { key, value: job } of pairs) {
+      if (!job) continue;
+      adaptJob(document, job, plan.path, [plan]);
+      const name = `${plan.name}: ${String(key.value).replace(/-\d+$/, '')}`;
+      if (plans.length > 1) job.items.unshift(document.createPair('name', name));
+    }
+    return pairs;
+  });
+  (document.get('jobs') as YAMLMap).items.splice(0, jobs.length / plans.length, ...jobs);
+  if (plans.length > 1)
+    requireJobs(
+      gate,
+      suffixes.map((suffix) => decidingJob + suffix),
+    );
+  return document;
+}
+
+function requireJobs(gate: YAMLMap, ids: readonly string[]): void {
+  gate.set('needs', ids.length > 1 ? ids : ids[0]);
+  gate.setIn(
+    ['steps', 0, 'env', 'RESULT'],
+    ids.map((id) => expression(`needs.${id}.result`)).join(' '),
+  );
+  const passed = ids.map(() => 'success').join(' ');
+  if (ids.length > 1) gate.setIn(['steps', 0, 'run'], `test "$RESULT" = '${passed}'`);
+}
+
+/** Gives a job of an example its plan, and the steps that these plans need before the Action. */
+function adaptJob(
+  document: Document,
+  job: YAMLMap,
+  path: string,
+  plans: readonly WorkflowPlan[],
+): void {
+  const steps = job.get('steps') as YAMLSeq<YAMLMap>;
+  const at = steps.items.findIndex((step) => step.get('id') === 'chaos');
+  const chaos = steps.items[at] as YAMLMap;
+  (chaos.get('with') as YAMLMap).items[0] = document.createPair('plan', path);
+  if (plans.some(({ renders }) => renders)) markInstallation(steps, at);
+  if (plans.some(({ needsHelmfile }) => needsHelmfile))
+    steps.items.splice(at, 0, document.createNode(installHelmfile));
+  if (plans.some(({ needsSubmodules }) => needsSubmodules)) fetchSubmodules(document, steps, chaos);
 }
 
 /**
@@ -129,8 +198,8 @@ function markInstallation(steps: YAMLSeq, index: number): void {
 }
 
 /** A shipped workflow that uses this Action, without its opening comment. */
-function readExample(file: string, action: string): Document {
-  const text = readFileSync(join(projectFolder(), 'workflows', file), 'utf8');
+function readExample(file: string, action: string, edit = (text: string) => text): Document {
+  const text = edit(readFileSync(join(projectFolder(), 'workflows', file), 'utf8'));
   const placeholder = new RegExp(`${toolRepository}@.*`, 'g');
   return parseDocument(text.replace(/^(#.*\n)+/, '').replace(placeholder, action));
 }
@@ -148,47 +217,36 @@ function matrixOf(plans: readonly WorkflowPlan[]) {
 }
 
 /** A worktree has no submodules and no token to fetch them, so actions/checkout makes every base. */
-function fetchSubmodules(document: Document, steps: YAMLSeq<YAMLMap>): void {
+function fetchSubmodules(document: Document, steps: YAMLSeq<YAMLMap>, chaos: YAMLMap): void {
   const [head, base] = steps.items as [YAMLMap, YAMLMap];
-  const chaos = steps.items.at(-2) as YAMLMap;
   const [uses, ofPullRequest] = [chaos.get('uses'), "github.event_name == 'pull_request'"];
   const parent = { id: 'parent', if: ofPullRequest, uses, with: { 'find-base': true } };
   steps.items.splice(1, 0, document.createNode(parent));
   base.delete('if');
-  base.setIn(
-    ['with', 'ref'],
-    expression('steps.parent.outputs.base-commit || github.event.merge_group.base_ref'),
-  );
+  const ref = String(base.getIn(['with', 'ref']));
+  base.setIn(['with', 'ref'], ref.replace('{{', '{{ steps.parent.outputs.base-commit ||'));
   for (const checkout of [head, base]) checkout.setIn(['with', 'submodules'], 'recursive');
   chaos.setIn(['with', 'base'], base.getIn(['with', 'path']));
 }
 
-function makeMatrix(document: Document, plans: readonly WorkflowPlan[]): void {
-  const job = document.getIn(['jobs', requiredCheck]) as YAMLMap;
-  job.setIn(
-    ['steps', actionStep + 1, 'with', 'name'],
-    `redis-chaos-report-${expression('matrix.name')}`,
-  );
+function makeMatrix(
+  document: Document,
+  job: YAMLMap,
+  action: string,
+  plans: readonly WorkflowPlan[],
+): void {
+  const upload = (job.get('steps') as YAMLSeq<YAMLMap>).items.at(-1);
+  upload?.setIn(['with', 'name'], `redis-chaos-report-${expression('matrix.name')}`);
   const matrix = matrixOf(plans.map(({ name, path }) => ({ name, path })));
   job.items.unshift(
     document.createPair('name', `${matrixJob} ${expression('matrix.name')}`),
     document.createPair('strategy', { 'fail-fast': false, matrix }),
   );
-  const gate = document.createNode({
-    needs: matrixJob,
-    if: 'always()',
-    'runs-on': 'ubuntu-latest',
-    'timeout-minutes': 5,
-    steps: [
-      {
-        name: 'Every plan passed',
-        env: { RESULT: expression(`needs.${matrixJob}.result`) },
-        run: 'test "$RESULT" = success',
-      },
-    ],
-  });
-  gate.commentBefore = ' It always runs, because GitHub counts a skipped job as passed.';
-  document.set('jobs', document.createNode({ [matrixJob]: job, [requiredCheck]: gate }));
+  const gate = (readExample('pull-request.yml', action).get('jobs') as YAMLMap).items.at(-1);
+  requireJobs(gate?.value as YAMLMap, [matrixJob]);
+  const jobs = document.createNode({ [matrixJob]: job }) as YAMLMap;
+  if (gate) jobs.items.push(gate);
+  document.set('jobs', jobs);
 }
 
 /** GitHub evaluates `${{ }}` in inputs and in a matrix, and restricts the names of artifacts. */

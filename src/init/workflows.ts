@@ -5,6 +5,7 @@ import { isReleaseFile } from '../model/release-file.ts';
 import type { PlanValues } from '../plan/plan-values.ts';
 import { findReleases } from '../source/gitops/find-releases.ts';
 import {
+  isSpread,
   nightlyPath,
   nightlyText,
   requiredCheck,
@@ -23,11 +24,12 @@ export function workflowTexts(
   root: string,
   action: string,
   plans: readonly WorkflowPlan[],
+  singleJob = false,
 ): Record<string, string> {
   // A team may have copied the nightly by hand.
   const needsNightly = !existsSync(join(root, nightlyPath));
   return {
-    [workflowPath]: workflowText(action, plans),
+    [workflowPath]: workflowText(action, plans, singleJob),
     ...(needsNightly && { [nightlyPath]: nightlyText(action, plans) }),
   };
 }
@@ -40,11 +42,12 @@ export function workflowSteps(
   written: readonly string[],
   plans: readonly WorkflowPlan[],
   defaultAction: string | null,
+  singleJob = false,
 ): string[] {
   return [
     ...(plans.some(({ renders }) => renders)
       ? [
-          'In both workflows, install the programs that setup.render needs, with pinned versions, before the step chaos. A comment marks the place.',
+          'In both workflows, install the programs that setup.render needs, with pinned versions, before each step chaos. A comment marks the place.',
         ]
       : []),
     ...(defaultAction === null
@@ -63,6 +66,11 @@ export function workflowSteps(
     `Add ${posix.join(plans[0]?.reportDir ?? 'report', '/')} to .gitignore, because each run writes that folder.`,
     'Commit these files and open a pull request.',
     `To block pull requests that fail, require the check ${requiredCheck} in the branch's rules.`,
+    ...(isSpread(plans, singleJob)
+      ? [
+          'To be fast, the check gives each deployment its own runner. A healthy change to Redis then costs four deployments, where a single job makes two. For that job, delete these files and run init with --single-job.',
+        ]
+      : []),
   ];
 }
 

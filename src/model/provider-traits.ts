@@ -95,3 +95,17 @@ export function keepingConfinement(plan: Plan): Plan {
 export function warnsOfGaps({ confine, name, reuseCluster }: ProviderPlan): boolean {
   return confine ?? !(isUsersCluster(name) || reuseCluster);
 }
+
+/** Names the cluster that all runs would share; false if each has a place of its own. */
+export function sharedCluster({ provider, setup }: Plan): string | false {
+  if (setup.existing) return 'the existing set-up';
+  if (isUsersCluster(provider.name)) return 'your cluster';
+  return provider.reuseCluster !== undefined && `the reused cluster ${provider.reuseCluster}`;
+}
+
+/** Why the runs of a check cannot go to several runners; null if they can. */
+export function whyOneRunner(plan: Plan): string | null {
+  const shared = sharedCluster(plan);
+  if (shared) return `all runs share ${shared}`;
+  return plan.keep === 'never' ? null : 'the plan keeps its deployment';
+}

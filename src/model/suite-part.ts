@@ -53,3 +53,26 @@ export function missingParts({ count, parts }: MergedParts): readonly Part[] {
   const all = Array.from({ length: count }, (_, at) => ({ index: at + 1, count }));
   return all.filter(({ index }) => !parts.some((given) => given.index === index));
 }
+
+/** One job of a check that a pipeline spreads over several. */
+export interface Spread {
+  /** Has the runs of the earlier jobs. */
+  readonly folder: string | null;
+  /** The share of the wanted runs that it makes. `count` only counts them, and null decides. */
+  readonly part: Part | 'count' | null;
+}
+
+/**
+ * @returns null for a check in one job
+ * @throws UsageError for options that do not go together
+ */
+export function parseSpread(
+  prefix: string,
+  given: { readonly part: string | null; readonly folder: string | null; readonly counts: boolean },
+): Spread | null {
+  const { folder, counts } = given;
+  if (counts && given.part !== null)
+    throw new UsageError(`${prefix}count-parts makes no run; leave out ${prefix}part`);
+  const part = counts ? 'count' : given.part === null ? null : parsePart(prefix, given.part);
+  return part === null && folder === null ? null : { folder, part };
+}

@@ -78,12 +78,8 @@ export function detailsMarkdown(report: Report, charts: readonly string[] = []):
 }
 
 /** The details without causes, warnings and notes, for a page that has said those. */
-export function evidenceBlocks(report: Report, hasCharts: boolean): readonly string[] {
-  return [
-    ...subjectBlocks(report),
-    ...(hasCharts ? faultCharts(report) : []),
-    ...recordBlocks(report),
-  ];
+export function evidenceBlocks(report: Report): readonly string[] {
+  return [...subjectBlocks(report), ...faultCharts(report), ...recordBlocks(report)];
 }
 
 function subjectBlocks(report: Report): readonly string[] {

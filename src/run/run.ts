@@ -3,7 +3,7 @@ import { withSafeProbeNames } from '../redact/probe-secrets.ts';
 import { releaseRemarks } from '../source/render/chart.ts';
 import { selectionRemarks } from '../source/select/plan-selection.ts';
 import { usingReportFolder } from '../stored/folder-claim.ts';
-import { checkReportFolder } from '../stored/report-folder.ts';
+import { checkReportFolder, nestedRuns } from '../stored/report-folder.ts';
 import { checkStart } from './check-plan.ts';
 import { hidingSecretsOf, openRecords } from './evidence/records.ts';
 import { recordSettingFindings } from './profile/lint-settings.ts';
@@ -35,7 +35,7 @@ async function runStages(options: RunOptions): Promise<RunResult> {
     clock,
     progress,
     baseline,
-    kept: secondRun && ['first-run'],
+    kept: secondRun && ['first-run', ...nestedRuns(plan.reportDir)],
   });
   // A full disk ends the run like an interruption: holds are released and everything that was
   // started is ended.

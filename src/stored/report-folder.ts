@@ -146,9 +146,16 @@ export function makeWayForPatch(file: string): void {
   removeOwnFiles(dirname(file), earlier);
 }
 
-/** The files of a folder's report that move with it; those below `kept` and its patch do not. */
+/** The files of a folder's report that move with it; those below `kept`, other runs and its patch do not. */
 export function movableFiles(folder: string, kept: string): string[] {
-  return outside([kept, reserve, ...lastingFiles], ownFiles(folder));
+  return outside([kept, reserve, ...lastingFiles, ...nestedRuns(folder)], ownFiles(folder));
+}
+
+/** The subfolders that have the reports of a command's other runs. */
+export function nestedRuns(folder: string): string[] {
+  return ownFiles(folder)
+    .filter((name) => name.endsWith(`${sep}${marker}`))
+    .map((name) => dirname(name));
 }
 
 function outside(entries: readonly string[], names: readonly string[]): string[] {

@@ -11,31 +11,37 @@ import type { Launch } from '../run/launch.ts';
 import type { Installed } from '../run/run-options.ts';
 import { addFreshInstall } from '../run/stages/add-fresh-install.ts';
 import { readEvents } from '../stored/stored-evidence.ts';
-import { type Deployment, type Judgement, planned, type Wanted } from './planner.ts';
+import { type Deployment, type Judgement, type Planned, planned, type Wanted } from './planner.ts';
+import type { StoredRuns } from './stored-runs.ts';
 import type { RunHead, Trial } from './trial.ts';
 
 export interface Workplace {
   readonly runner: Runner;
   readonly signal: AbortSignal;
+  /** The runs that other jobs of a pipeline have made. They stand for equal deployments. */
+  readonly stored?: StoredRuns | undefined;
   taskOf(deployment: Deployment): Task;
   launchOf(head: RunHead): Launch;
   say(text: string): void;
   onStart(task: Task, head: RunHead): void;
+  onRestore(trial: Trial, head: RunHead): void;
   /** A run has counted for a judgement. */
   onUse(trial: Trial, result: Repeated): void;
 }
 
-export interface Following {
+export interface Following<Result = never> {
   readonly jobs: number;
   /** The deployment, if any, that may end after the result, and stays for a later judgement. */
   readonly finishes?: () => Deployment | null;
+  /** Gives the result if the judgement wants runs, so that none is made. */
+  readonly insteadOfRuns?: (wanted: readonly Deployment[]) => Result;
   /** Called with the names of the runs whenever those change. */
   onWait?(running: readonly string[], waiting: readonly string[]): void;
 }
 
 export interface Executor {
   /** Makes runs until the judgement has its result. A run counts for one judgement only. */
-  follow<Result>(judge: Judgement<Result>, options: Following): Promise<Result>;
+  follow<Result>(judge: Judgement<Result>, options: Following<Result>): Promise<Result>;
   /** Removes the reports of the runs that have counted for nothing. */
   discardUnused(): void;
 }
@@ -61,7 +67,7 @@ interface Running extends Wish {
 }
 
 export function openExecutor(place: Workplace): Executor {
-  const { runner, signal, say } = place;
+  const { runner, signal, say, stored } = place;
   const ended = new Map<string, Ended>();
   const running = new Map<string, Running>();
   let endings = 0;
@@ -147,13 +153,27 @@ export function openExecutor(place: Workplace): Executor {
     return true;
   }
 
+  /** @returns whether a stored run now stands for this one */
+  function restore(wish: Wish, used: ReadonlySet<Ended>): boolean {
+    const { key, head, task } = wish;
+    if (ended.has(key) || !stored?.has(task) || !claimFolder(wish, used)) return false;
+    const { reportDir } = task.plan;
+    const one = { name: head.name, reportDir, isOpen: false, ...stored.restore(task) };
+    ended.set(key, one);
+    const verdict = 'error' in one.outcome ? 'error' : one.outcome.report.verdict;
+    say(`${task.title}: ${verdict}, in an earlier job`);
+    if (!('error' in one.outcome)) place.onRestore(trialOf(one), head);
+    return true;
+  }
+
   /** @returns the runs to make, in their order, and how many of them are needed */
   function queueOf({ awaited, needed, helpful }: Wanted): readonly [readonly Wish[], number] {
     const first = wishOf(awaited);
     const wishes = new Map([[first.key, first]]);
     const add = (some: readonly Deployment[]): number => {
       for (const one of some.map(wishOf))
-        if (!ended.has(one.key) && !wishes.has(one.key)) wishes.set(one.key, one);
+        if (!ended.has(one.key) && !wishes.has(one.key) && !stored?.has(one.task))
+          wishes.set(one.key, one);
       return wishes.size;
     };
     const count = add(needed);
@@ -169,7 +189,10 @@ export function openExecutor(place: Workplace): Executor {
     for (const one of running.values()) if (!kept.some(({ key }) => key === one.key)) cancel(one);
   }
 
-  async function follow<Result>(judge: Judgement<Result>, options: Following): Promise<Result> {
+  async function follow<Result>(
+    judge: Judgement<Result>,
+    options: Following<Result>,
+  ): Promise<Result> {
     const { jobs } = options;
     let installed: Installed | null = null;
     let firstKey: string | undefined;
@@ -189,6 +212,19 @@ export function openExecutor(place: Workplace): Executor {
       used.add(one);
       return trialOf(one);
     };
+
+    /** Each is tried once, unless it is awaited, so that two cannot take one folder in turns. */
+    const restored = new Set<string>();
+    function restoreFor(answer: Planned<Result>): boolean {
+      if (!stored) return false;
+      if ('awaited' in answer && restore(wishOf(answer.awaited), used)) return true;
+      // The main run empties the command's folder, so the others must follow it.
+      if ('awaited' in answer && answer.awaited.head.isMain) return false;
+      const others = 'awaited' in answer ? [...answer.needed, ...answer.helpful] : [];
+      return [...others, ...answer.optional]
+        .map(wishOf)
+        .some((one) => !restored.has(one.key) && restore(one, used) && restored.add(one.key));
+    }
 
     function fill(queue: readonly Wish[]): void {
       firstKey ??= queue[0]?.key;
@@ -212,6 +248,7 @@ export function openExecutor(place: Workplace): Executor {
         const answer = await planned(judge, { installed, trialOf: find });
         // The judgement may have missed a run that ended meanwhile.
         if (endings !== before && !('result' in answer)) continue;
+        if (restoreFor(answer)) continue;
         signal.throwIfAborted();
         for (const text of new Set(answer.said).difference(said)) {
           said.add(text);
@@ -223,7 +260,8 @@ export function openExecutor(place: Workplace): Executor {
           return answer.result;
         }
         const [queue, neededCount] = queueOf(answer);
-        makeRoom(queue, neededCount, jobs);
+        if (options.insteadOfRuns) return options.insteadOfRuns(queue);
+        makeRoom([...queue, ...answer.optional.map(wishOf)], neededCount, jobs);
         fill(queue);
         if (running.size === 0)
           throw new Error(`the folder of ${answer.awaited.head.name} is taken`);

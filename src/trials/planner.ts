@@ -31,6 +31,8 @@ export interface Planning extends Pick<Finished, 'installed'> {
   readonly run: RunPlan;
   /** Lets a run begin early. It counts only if `run` asks for it. */
   expect(deployment: Deployment, need: Need): void;
+  /** The run, if it happens to have ended. Nothing waits for it, so no verdict may depend on it. */
+  peek(deployment: Deployment): Promise<Trial | null>;
   say(text: string): void;
 }
 
@@ -42,10 +44,11 @@ export interface Wanted {
   readonly helpful: readonly Deployment[];
 }
 
-export type Planned<Result> = { readonly said: readonly string[] } & (
-  | { readonly result: Result }
-  | Wanted
-);
+export type Planned<Result> = {
+  readonly said: readonly string[];
+  /** What `peek` has not found. */
+  readonly optional: readonly Deployment[];
+} & ({ readonly result: Result } | Wanted);
 
 export class Unfinished extends Error {
   readonly deployment: Deployment;
@@ -63,6 +66,7 @@ export async function planned<Result>(
 ): Promise<Planned<Result>> {
   const wanted: Record<Need, Deployment[]> = { needed: [], control: [], repeat: [] };
   const said: string[] = [];
+  const optional: Deployment[] = [];
   try {
     const result = await judge({
       installed: finished.installed,
@@ -73,13 +77,18 @@ export async function planned<Result>(
         throw new Unfinished({ head, plan });
       },
       expect: (deployment, need) => void wanted[need].push(deployment),
+      async peek(deployment) {
+        const trial = await finished.trialOf(deployment).catch(() => null);
+        if (!trial) optional.push(deployment);
+        return trial;
+      },
       say: (text) => void said.push(text),
     });
-    return { said, result };
+    return { said, optional, result };
   } catch (error) {
     if (!(error instanceof Unfinished)) throw error;
     const { needed, control, repeat } = wanted;
-    return { said, awaited: error.deployment, needed, helpful: [...control, ...repeat] };
+    return { said, optional, awaited: error.deployment, needed, helpful: [...control, ...repeat] };
   }
 }
 

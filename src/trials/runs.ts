@@ -3,9 +3,10 @@ import { join, resolve } from 'node:path';
 import * as patchLint from '../lint/proposals.ts';
 import { lintSettings } from '../lint/reported.ts';
 import type { Plan } from '../model/plan.ts';
+import { sharedCluster } from '../model/provider-traits.ts';
 import { ranAgainText } from '../model/suite.ts';
 import { checkPlan } from '../run/check-plan.ts';
-import { defaultJobs, sharedCluster, takesCore, whyAllAlone } from '../run/jobs/capacity.ts';
+import { defaultJobs, takesCore, whyAllAlone } from '../run/jobs/capacity.ts';
 import { openRunner, type Runner, type Task } from '../run/jobs/runner.ts';
 import { type Launch, launch, newRunId } from '../run/launch.ts';
 import type { Installed } from '../run/run-options.ts';
@@ -15,6 +16,7 @@ import { chooseProvider } from '../source/target/choose-provider.ts';
 import { baseRun, failedRunOf } from '../stored/failed-run.ts';
 import { type Following, installedServers, moveAside, openExecutor } from './executor.ts';
 import type { Deployment, Judgement, Planning } from './planner.ts';
+import type { StoredRuns } from './stored-runs.ts';
 import type { RunHead, Trial } from './trial.ts';
 
 export interface CommandContext {
@@ -30,6 +32,8 @@ export interface RunsOptions extends CommandContext, Pick<Task, 'invocation'> {
   readonly id?: string;
   /** Lets the command add to each run in its own process, which with several jobs is only the first. */
   readonly launchOf?: (head: RunHead) => Launch;
+  /** Tells the command of a run that an earlier job has made. */
+  readonly onRestore?: (trial: Trial, head: RunHead) => void;
   /** For tests. */
   readonly runner?: Runner;
 }
@@ -43,6 +47,10 @@ export type NextRun = (
 export interface Runs extends Planning {
   /** Makes the runs that a judgement asks for and expects, side by side where there are jobs. */
   follow<Result>(judge: Judgement<Result>, onWait?: Following['onWait']): Promise<Result>;
+  /** The runs that a judgement wants beyond the stored ones, the most telling first. It makes none. */
+  wanted(judge: Judgement<unknown>): Promise<readonly Deployment[]>;
+  /** Makes a run, and leaves its folder as another job can take it. */
+  store(deployment: Deployment): Promise<void>;
   /**
    * Makes a round of `fix`. `next` begins at its first fault, and both have ended when this returns.
    * `run` answers with the early result only if it is asked for that very run.
@@ -64,11 +72,12 @@ interface Series {
   readonly writesPatch: boolean;
   /** Stands for the run of its name. */
   readonly taken?: Trial | null;
+  readonly stored?: StoredRuns | undefined;
 }
 
 /** Each run gets a new deployment. On kind, the runs of one job share a cluster. */
 export function openRuns(
-  { folder, expected, jobs = 1, writesPatch, taken }: Series,
+  { folder, expected, jobs = 1, writesPatch, taken, stored }: Series,
   options: RunsOptions,
 ): Runs {
   const { progress, signal, invocation, id = newRunId(), launchOf = () => launch } = options;
@@ -99,6 +108,7 @@ export function openRuns(
   const { follow, discardUnused } = openExecutor({
     runner,
     signal,
+    stored,
     taskOf,
     launchOf,
     say,
@@ -107,6 +117,7 @@ export function openRuns(
       const count = expected ? `run ${started} of about ${total}, ` : '';
       say(`${title} (${count}in ${plan.reportDir}): testing ${purpose}`);
     },
+    onRestore: (trial, head) => options.onRestore?.(trial, head),
     onUse(trial, { ranAgain }) {
       trials.push(trial);
       if (ranAgain) notes.push(ranAgainText(trial.name, ranAgain));
@@ -120,6 +131,20 @@ export function openRuns(
     say,
     installed: null,
     expect() {},
+    peek: async () => null,
+    wanted: (judge) =>
+      follow<readonly Deployment[]>((runs) => judge(runs).then(() => []), {
+        jobs,
+        insteadOfRuns: (wanted) => wanted,
+      }),
+    async store(deployment) {
+      const { head, plan } = deployment;
+      const ended = await follow((runs) => runs.run(head, plan), { jobs: 1 }).catch(
+        (error: unknown) => ({ error }),
+      );
+      signal.throwIfAborted();
+      stored?.record(taskOf(deployment), ended);
+    },
     follow: (judge, onWait) => follow(judge, { jobs, ...(onWait && { onWait }) }),
     async run(head, plan) {
       if (taken?.name === head.name) return taken;

@@ -1,28 +1,37 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { workflowPath, workflowText } from '../../src/init/workflow-file.ts';
 import { start } from '../support/started-program.ts';
 import { type ActionCopy, openActionCopy } from './action-copy.ts';
+import { findLab } from './lab.ts';
 
 /**
- * Goal: the check that `init` writes passes one pull request and blocks another. Method: act on this
- * machine, with changes that need no run. Every remote action is replaced by one that fails.
+ * Goal: the check that `init` writes passes and blocks the right pull requests. Method: act on this
+ * machine, one job at a time. A folder stands in for the storage of artifacts.
  */
 
 const hasAct = spawnSync('act', ['--version'], { stdio: 'ignore', timeout: 10_000 }).status === 0;
 if (!hasAct) console.log('skipped: act: `act --version` does not work');
+const lab = findLab();
 
 const plan = '.github/redis-chaos.yaml';
-const workflow = workflowText('./', [{ name: 'redis', path: plan }]);
-const files = {
-  [workflowPath]: workflow,
-  [plan]:
-    'provider: {name: embedded}\nsetup: {manifests: deploy, onlyRedis: true}\nworkload: {rate: 30}\n',
-  'refusing/action.yml': 'runs: {using: node24, main: main.cjs}\n',
-  'refusing/main.cjs': "console.log('the storage is full'); process.exitCode = 1;\n",
+const workflow = workflowText('./', [{ name: 'redis', path: plan }]).replaceAll(
+  'fail-fast: false',
+  '$&\n      max-parallel: 1',
+);
+const standIn = (script: string) => `
+const fs = require('node:fs'), { basename, join } = require('node:path');
+const { STORE, INPUT_NAME, INPUT_PATH, INPUT_PATTERN } = process.env;
+if (!STORE) throw new Error('the storage is full');
+${script}`;
+const standIns = {
+  upload: standIn(`const filter = (path) => !basename(path).startsWith('.');
+if (fs.existsSync(INPUT_PATH)) fs.cpSync(INPUT_PATH, join(STORE, INPUT_NAME), { recursive: true, filter });`),
+  download: standIn(`for (const name of fs.globSync(INPUT_PATTERN, { cwd: STORE }))
+  fs.cpSync(join(STORE, name), join(INPUT_PATH, name), { recursive: true });`),
 };
 
 describe.skipIf(!hasAct)('the required check under act', () => {
@@ -34,13 +43,26 @@ describe.skipIf(!hasAct)('the required check under act', () => {
       encoding: 'utf8',
       stdio: 'pipe',
     }).trim();
+  function write(folder: string, files: Record<string, string>) {
+    for (const [path, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      writeFileSync(join(folder, path), text);
+    }
+  }
 
   beforeAll(async () => {
     copy = await openActionCopy();
     scratch = mkdtempSync(join(tmpdir(), 'rkc-act-'));
+    for (const [name, script] of Object.entries(standIns))
+      write(join(scratch, name), {
+        'action.yml': 'runs: {using: node24, main: main.cjs}\n',
+        'main.cjs': script,
+      });
     cpSync(join(import.meta.dirname, '../../examples/guide/shop'), copy.dir, { recursive: true });
-    mkdirSync(join(copy.dir, 'refusing'));
-    for (const [path, text] of Object.entries(files)) writeFileSync(join(copy.dir, path), text);
+    write(copy.dir, {
+      [workflowPath]: workflow,
+      [plan]: 'setup: {manifests: deploy, onlyRedis: true}\n',
+    });
     git('add', '.');
     git('commit', '--message=Add the check');
   });
@@ -49,43 +71,105 @@ describe.skipIf(!hasAct)('the required check under act', () => {
     rmSync(scratch, { recursive: true, force: true });
   });
 
-  /** Checks the merge of a pull request that replaces one text. */
-  async function check(file: string, from: string | RegExp, to: string) {
+  /** Checks the merge of a pull request. */
+  async function check(base: Record<string, string>, change: typeof base, hasStorage = true) {
     git('switch', '--detach', 'main');
-    const path = join(copy.dir, file);
-    writeFileSync(path, readFileSync(path, 'utf8').replace(from, to));
-    git('commit', '--all', '--message=A change');
-    const sha = git('rev-parse', 'HEAD');
-    git('switch', '--detach', 'main');
+    const [parent, sha] = [base, change].map((files) => {
+      write(copy.dir, files);
+      git('commit', '--all', '--allow-empty', '--message=A commit');
+      return git('rev-parse', 'HEAD');
+    });
+    git('switch', '--detach', parent);
     git('merge', '--no-ff', '--no-edit', sha);
     const event = join(scratch, 'event.json');
     writeFileSync(event, JSON.stringify({ pull_request: { head: { sha } } }));
-    const replaced = [...new Set(workflow.match(/actions\/\S+@\w+/g))].map(
-      (action) => `--local-repository=${action}=${join(copy.dir, 'refusing')}`,
+    const replaced = [...workflow.matchAll(/actions\/(\w+)-artifact@\w+/g)].map(
+      ([action, name]) => `--local-repository=${action}=${join(scratch, name)}`,
     );
-    const args = ['pull_request', '-W', workflowPath, '-e', event, ...replaced];
-    const started = start('act', [...args, '-P', 'ubuntu-latest=-self-hosted'], {
-      cwd: copy.dir,
-      env: { ...process.env, XDG_STATE_HOME: scratch, XDG_CACHE_HOME: scratch },
-    });
-    try {
-      return await started.ended;
-    } finally {
-      started.kill();
-    }
+    const store = hasStorage ? mkdtempSync(join(scratch, 'store-')) : '';
+    const args = ['pull_request', '-W', workflowPath, '-e', event, '--env', `STORE=${store}`];
+    const started = start(
+      'act',
+      [...args, ...new Set(replaced), '-P', 'ubuntu-latest=-self-hosted'],
+      {
+        cwd: copy.dir,
+        env: { ...process.env, XDG_STATE_HOME: scratch, XDG_CACHE_HOME: scratch },
+      },
+    );
+    const { exitCode, output } = await started.ended.finally(() => started.kill());
+    const linesOf = (job: string) =>
+      output.match(new RegExp(`^\\[redis-chaos/${job} *\\].*`, 'gm'))?.join('\n') ?? '';
+    const matrices = ['deploy', 'deploy-more'].filter((job) => linesOf(`${job}(-\\d+)?`));
+    const passes = linesOf('redis-chaos').includes('Job succeeded');
+    expect(exitCode, output).toBe(passes ? 0 : 1);
+    const decided = linesOf('decide');
+    expect(decided, 'the deciding job deploys nothing').not.toMatch(/\): testing /);
+    return { passes, matrices, decided };
   }
 
-  test("passes the app's new image, although the upload is refused", async () => {
-    const { exitCode, output } = await check('deploy/web.yaml', /image: \S+/, '$&-next');
-    expect(output).toContain('PASS: Redis is unchanged');
-    expect(output).toContain('the storage is full');
-    expect(exitCode, output).toBe(0);
+  const edited = (file: string, from: string | RegExp, to: string) => ({
+    [file]: git('show', `main:${file}`).replace(from, to),
   });
 
-  test('blocks a renamed StatefulSet', async () => {
+  test("passes the app's new image without a matrix, although the upload is refused", async () => {
+    const { decided, ...result } = await check(
+      {},
+      edited('deploy/web.yaml', /image: \S+/, '$&-next'),
+      false,
+    );
+    expect(result).toEqual({ passes: true, matrices: [] });
+    expect(decided).toMatch(/PASS: Not blocked, because Redis is unchanged.*the storage is full/s);
+  });
+
+  test('blocks a renamed StatefulSet without a matrix', async () => {
     const name = 'StatefulSet\nmetadata:\n  name: ';
-    const { exitCode, output } = await check('deploy/redis.yaml', `${name}redis`, `${name}cache`);
-    expect(output).toContain('claims-left-behind');
-    expect(exitCode, output).toBe(1);
+    const { decided, ...result } = await check(
+      {},
+      edited('deploy/redis.yaml', `${name}redis`, `${name}cache`),
+    );
+    expect(result).toEqual({ passes: false, matrices: [] });
+    expect(decided).toContain('claims-left-behind');
+  });
+
+  describe.skipIf(lab.missing !== null)('on kind', { tags: 'nightly', timeout: 3_000_000 }, () => {
+    const healthy = readFileSync(
+      join(import.meta.dirname, '../fixtures/upgrade/standalone.yaml'),
+      'utf8',
+    )
+      .replace('appendonly no', 'appendonly yes')
+      .replace('redis:7.0', 'redis:8.0');
+    const readyOnlyEmpty = healthy.replace('ping)" = PONG', 'dbsize)" = 0');
+    const sides = (base: string, change: string) =>
+      check(
+        {
+          [plan]:
+            'setup: {manifests: deploy/redis.yaml}\nfaults: {crash: false}\nworkload: {rate: 30}\nassert: {greenWithin: 25s}\n',
+          'deploy/redis.yaml': base,
+        },
+        { 'deploy/redis.yaml': change },
+      );
+
+    test('passes a harmless change after one matrix', async () => {
+      const { decided, ...result } = await sides(
+        healthy,
+        healthy.replace('periodSeconds: 1', 'periodSeconds: 2'),
+      );
+      expect(result).toEqual({ passes: true, matrices: ['deploy'] });
+      expect(decided).toContain('comparison=same');
+    });
+
+    test('credits a repair', async () => {
+      const { decided, passes } = await sides(readyOnlyEmpty, healthy);
+      expect([passes, decided]).toEqual([
+        true,
+        expect.stringContaining('cures a defect of the base'),
+      ]);
+    });
+
+    test('blocks a harmful change after two', async () => {
+      const { decided, ...result } = await sides(healthy, readyOnlyEmpty);
+      expect(result).toEqual({ passes: false, matrices: ['deploy', 'deploy-more'] });
+      expect(decided).toContain('worse than the base');
+    });
   });
 });

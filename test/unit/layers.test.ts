@@ -150,6 +150,7 @@ const publicFiles: Readonly<Record<string, readonly string[]>> = {
     'safeguards.ts',
     'scheduling/lower-requests.ts',
     'scheduling/unschedulable.ts',
+    'select/destructive.ts',
     'select/left-out.ts',
     'select/plan-selection.ts',
     'select/related-objects.ts',
@@ -740,6 +741,7 @@ test('no other code writes a file', () => {
     'change/change-page.ts',
     'stored/overview.ts',
     'stored/report-folder.ts',
+    'trials/stored-runs.ts',
   ]);
   // These write private copies, caches and state, which nobody is shown.
   const isPrivate =

@@ -123,7 +123,9 @@ function ownGaps(run: Outcome, sides: Sides): readonly SeenFailure[] {
   const shares = (gap: SeenFailure) => (other: Outcome) =>
     has(gap)(other) ||
     other.gaps.some((one) => isSameFailure(one, gap) && !isByStall(one)) ||
-    (run.failures.length > 0 && failedAt(other) < failedAt(run));
+    (run.failures.length > 0 && failedAt(other) < failedAt(run)) ||
+    // No restart of the base has this check, so only the failure that left it open can be shared.
+    (upgradeChecks.includes(gap.check) && run.failures.some((one) => has(one)(other)));
   const controls = sides.base.filter(({ hasVerdict }) => hasVerdict);
   return openGaps(run, sides).filter((gap) => isByStall(gap) || !controls.some(shares(gap)));
 }

@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import type { FileTexts } from '../../kube/helm/chart-files.ts';
 import { hiddenInputsOf, readTemplates, templateOf } from '../../kube/helm/template-inputs.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { destructiveCommands } from '../../source/select/left-out.ts';
+import { destructiveCommands } from '../../source/select/destructive.ts';
 
 /**
  * The texts and the values of each template that reads the cluster and may bear on Redis.

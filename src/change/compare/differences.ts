@@ -75,6 +75,7 @@ export async function differencesOf(
       place: isGone
         ? { object: objectName(object) }
         : (places.get(keyOf(row)) ?? placeOf(object, path, line)),
+      ...(isOfScript(row) && !isSecret(row) && { isOfScript: true }),
     };
   });
 }
@@ -187,6 +188,19 @@ const plainSetting =
 const sentinelSetting =
   /\bsentinel (monitor \S+ \S+|down-after-milliseconds|failover-timeout|parallel-syncs) \S+ \d+\b/i;
 
+/** A line of a text, or a command's own script, unless it sets something of Redis. */
+function isOfScript(row: Row): boolean {
+  const { line, path, before, after } = row;
+  const shown = [before, after].flatMap((one) => (one === undefined ? [] : displayValue(one, row)));
+  const isSetting = (text: string) =>
+    isDirective(text.replace(/^--| .*/g, '').toLowerCase()) || sentinelSetting.test(text);
+  if (line !== undefined) return !shown.some(isSetting);
+  const isCommand = path.includes('command') || path.includes('args');
+  return isCommand && shown.length === 2 && shown.every((text) => text === unquoted);
+}
+
+const unquoted = '(text)';
+
 function displayValue(value: unknown, row: Row): string {
   if (typeof value === 'object') return asText(asMap(value).name) ?? '(several values)';
   const line = hideSecretsOfUrls(String(value)).trim().replaceAll(/\s+/g, ' ') || '""';
@@ -196,7 +210,7 @@ function displayValue(value: unknown, row: Row): string {
   const isFree = !isSetting && (isPhrase || row.path.some((key) => freeTexts.includes(key)));
   const settingIn = (text: unknown) => sentinelSetting.exec(String(text))?.[0];
   const changed = settingIn(row.before) === settingIn(row.after) ? undefined : settingIn(line);
-  const shown = isFree ? (changed ?? '(text)') : line;
+  const shown = isFree ? (changed ?? unquoted) : line;
   return shown.length > maxValueLength ? `${shown.slice(0, maxValueLength)}…` : shown;
 }
 

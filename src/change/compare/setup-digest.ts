@@ -21,11 +21,8 @@ import { type Deployers, deployersOf } from '../../source/gitops/deployers.ts';
 import { releasesIn } from '../../source/gitops/find-releases.ts';
 import { Repository } from '../../source/gitops/repository.ts';
 import type { RenderedChart } from '../../source/render/chart.ts';
-import {
-  destructiveWorkloads,
-  relatedLeftOut,
-  type SplitSource,
-} from '../../source/select/left-out.ts';
+import { destructiveWorkloads } from '../../source/select/destructive.ts';
+import { relatedLeftOut, type SplitSource } from '../../source/select/left-out.ts';
 import { bringsOperator } from '../../source/select/select-redis.ts';
 import { clusterReads } from './cluster-reads.ts';
 import { withoutIdleLabels } from './idle-labels.ts';

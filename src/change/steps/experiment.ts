@@ -15,6 +15,7 @@ import {
 } from '../../trials/failures.ts';
 import type { Deployment, Need, Planning } from '../../trials/planner.ts';
 import type { Trial } from '../../trials/trial.ts';
+import { observationsOf } from '../before-after.ts';
 import type { Change } from '../change.ts';
 import { blame, type Decision } from '../compare/blame.ts';
 import { disputedRank, endedAt, type Outcome, type Side } from '../compare/outcome.ts';
@@ -44,9 +45,15 @@ export const numbered = (name: string, number: number): string =>
 export interface Experiment {
   readonly stage: ChangeRun['stage'];
   readonly first: Trial;
+  /** The one step that this deployment is for, if it is for one. */
+  readonly onlyStep?: string;
   readonly again: Attempts;
   /** The runs of the base; or why they would show nothing. */
   readonly control: Attempts | string;
+  /** The run of the base that may have begun early, if that is another than its first control. */
+  readonly earlyControl?: Experiment['control'] | null;
+  /** Learns from a further run that counts. */
+  learn?(trial: Trial, side: Side): void;
   /**
    * A further run as it counts.
    * @throws UsageError for a run of the base that is no control
@@ -169,7 +176,9 @@ export async function runExperiment(
     const run = async (attempts: Attempts): Promise<Ran> => {
       const disputed = disputedRank(samples.change, side);
       const { head, plan, lastRank } = attempts(samples[side].length + 1, disputed);
-      return { ...experiment.read(await runs.run(head, plan), side), lastRank };
+      const trial = await runs.run(head, plan);
+      experiment.learn?.(trial, side);
+      return { ...experiment.read(trial, side), lastRank };
     };
     if (side === 'change') return run(experiment.again);
     if (typeof control === 'string') return null;
@@ -181,18 +190,58 @@ export async function runExperiment(
   }
 
   let side: Side = 'change';
-  for (let trial: Ran | null = experiment.first; ; trial = await runOnce(side)) {
+  let trial: Ran | null = experiment.first;
+  for (;;) {
     const why = typeof control === 'string' ? control : null;
     if (trial && side === 'change' && endsCheck(trial)) return trial;
     if (trial) samples[side].push(sampleOf(experiment, side, trial, why === null));
     const decision = blame(samples.change, why === null ? samples.base : null);
     const [next] = decision.next;
     const steady = (next && (await context.steadyBlock?.())) || null;
-    if (steady || !next) return { samples, decision, whyNoControl: why, steady };
-    expect(decision.next, 'needed');
-    if (samples.base.length === 0 && next === 'base')
-      expect(afterControl.slice(0, decision.suspects.length > 0 ? Infinity : 2), 'repeat');
+    if (steady || !next) {
+      await observe({ ...experiment, control }, samples, context);
+      return { samples, decision, whyNoControl: why, steady };
+    }
     side = next;
+    // A run that has ended may make the later ones needless, so only an unfinished one names them.
+    trial = await runOnce(side).catch((error: unknown) => {
+      expect(decision.next, 'needed');
+      if (samples.base.length === 0 && next === 'base')
+        expect(afterControl.slice(0, decision.suspects.length > 0 ? Infinity : 2), 'repeat');
+      throw error;
+    });
+  }
+}
+
+/** Keeps what both sides did, for the table. A control that has run although none was needed shows cures. */
+async function observe(
+  experiment: Experiment,
+  samples: Sampled['samples'],
+  { runs, state }: ExperimentContext,
+): Promise<void> {
+  const spare = samples.base.length === 0 ? await spareControl(experiment, runs) : [];
+  const isOwn = ({ step }: { step: string }) => [undefined, step].includes(experiment.onlyStep);
+  const { compared } = blame(samples.change, spare);
+  state.cures.push(...compared.filter((one) => one.state === 'cured' && isOwn(one)));
+  const sides = { change: samples.change, base: [...samples.base, ...spare] };
+  for (const side of ['change', 'base'] as const)
+    for (const { trial } of sides[side].filter(({ hasVerdict }) => hasVerdict))
+      state.observations.push(
+        ...observationsOf(side, trial.report, experiment.stepsOf(trial)).filter(isOwn),
+      );
+}
+
+async function spareControl(experiment: Experiment, runs: Planning): Promise<readonly Sample[]> {
+  const { control, earlyControl } = experiment;
+  if (typeof control === 'string') return [];
+  try {
+    const early = typeof earlyControl === 'function' ? earlyControl : control;
+    const trial = (await runs.peek(control(1))) ?? (await runs.peek(early(1)));
+    if (!trial || endsCheck(trial)) return [];
+    return [sampleOf(experiment, 'base', experiment.read(trial, 'base'), true)];
+  } catch (error) {
+    if (error instanceof UsageError) return [];
+    throw error;
   }
 }
 

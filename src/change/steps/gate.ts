@@ -36,10 +36,17 @@ const outcomes = {
   error: 'could not be completed',
 };
 
-/** The budget that would accept each outage of a fresh install that ended too late. */
-function budgetAdvice({ stage, report }: ChangeRun): readonly UnblockingAdvice[] {
-  const needed = report.checks.filter(isFailure).flatMap((one) => one.neededBudgetMs ?? []);
-  if (stage !== 'fresh-install' || needed.length === 0) return [];
+/** The budget that would accept each outage of a fresh install that ended too late, with no other failure to cause it. */
+function budgetAdvice(
+  { stage, report }: ChangeRun,
+  { failures }: ChangeContext['state'],
+): readonly UnblockingAdvice[] {
+  const late = report.checks.filter((one) => isFailure(one) && one.neededBudgetMs !== undefined);
+  const needed = late.flatMap((one) => one.neededBudgetMs ?? []);
+  const isAlone = failures.every(
+    ({ check, change }) => change.failed === 0 || late.some(({ id }) => id === check),
+  );
+  if (stage !== 'fresh-install' || needed.length === 0 || !isAlone) return [];
   const seconds = Math.ceil(Math.max(...needed) / 1000);
   const text = `To accept this outage for good, set assert.outageBudget in the plan to ${seconds}s, or more to allow for variation.`;
   return [{ text }];
@@ -88,7 +95,7 @@ export function gateRun(run: ChangeRun, failure: unknown, context: ChangeContext
     );
     return {
       ...block,
-      waysThrough: [...block.waysThrough, ...budgetAdvice(run)],
+      waysThrough: [...block.waysThrough, ...budgetAdvice(run, state)],
     };
   }
   const ids = run.report.warnings?.map(({ id }) => id).join(', ');

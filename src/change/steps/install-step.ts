@@ -34,8 +34,8 @@ export async function installStep(
   const controlWith = (list: FaultList): Experiment['control'] =>
     change.base ? (whyNoControl ?? controlOf({ ...context, change }, list)) : change.from.why;
   const head = { name: 'fresh-install', purpose: 'the changed files', isMain: true, newImages };
+  const early = known && controlWith(known.faultList);
   const first = await runs.run(head, plan).catch((error: unknown) => {
-    const early = known && controlWith(known.faultList);
     if (typeof early === 'function') expectRun(runs, 'control', () => early(1));
     throw error;
   });
@@ -64,10 +64,11 @@ export async function installStep(
         };
       },
       control: controlWith(faultList),
-      read(one, side) {
+      earlyControl: early,
+      learn(one, side) {
         if (side === 'base') state.factsOfBase ??= factsOf(one);
-        return one;
       },
+      read: (one) => one,
       stepsOf: ({ report }) => stepsOfList(report.faultList, faultList),
       rulingOn: (one) => rulingOnInstall(one, context),
       warningsOf: ({ report }) => report.warnings,

@@ -59,6 +59,7 @@ export async function judgeOwnDeployment(
   const experiment: Experiment = {
     stage,
     first,
+    onlyStep: stepsOfOwnDeployment(first)()?.step ?? id,
     again,
     control,
     read(trial, side) {

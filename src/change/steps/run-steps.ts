@@ -54,8 +54,8 @@ function once<T>(make: () => Promise<T>): () => Promise<T> {
   };
 }
 
-/** With several jobs, all that may begin early is rendered now, because that would stall a load. */
-export async function stagesOf(context: ChangeToTest, jobs: number): Promise<Stages> {
+/** Where runs go side by side, all that may begin early is rendered now, because that would stall a load. */
+export async function stagesOf(context: ChangeToTest, isSideBySide: boolean): Promise<Stages> {
   const { change, plan, linted, signal } = context;
   const { whyRun, from } = change;
   const isCompared = change.base !== null && whyRun !== null;
@@ -78,7 +78,7 @@ export async function stagesOf(context: ChangeToTest, jobs: number): Promise<Sta
   const checked = once(() => checkPlan(plan, signal));
   const objects = async () => (await checked()).setup.objects;
   const hardStarts = changes.length > 0 ? { changes, objects, whyNoControl } : null;
-  const early = jobs > 1 ? await checked() : null;
+  const early = isSideBySide ? await checked() : null;
   // Unconfined pods may reach a master outside the test, which only one run must ever do.
   const assumed =
     early && plan.provider.confine !== false
@@ -92,7 +92,7 @@ export async function stagesOf(context: ChangeToTest, jobs: number): Promise<Sta
     ],
     whyNoControl,
     assumed,
-    earlyRollout: jobs > 1 && rolloutOf ? await rolloutOf() : null,
+    earlyRollout: isSideBySide && rolloutOf ? await rolloutOf() : null,
     rollout: rolloutOf && once(rolloutOf),
     hardStarts,
   };

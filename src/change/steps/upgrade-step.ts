@@ -3,6 +3,7 @@ import { reasonsOf } from '../../checker/compose.ts';
 import { freshInstall, operatorGaps, warningsBeforeRollout } from '../../checker/upgrade-facts.ts';
 import { ImageGoneError, UnsuitableFaultError, UsageError } from '../../model/errors.ts';
 import { defaultFault, upgradeFault } from '../../model/fault.ts';
+import { isMove } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import { isFailure } from '../../model/verdict/finding.ts';
@@ -17,7 +18,7 @@ import {
   stepsOfRollout,
   withoutFailover,
 } from '../../trials/failover-first.ts';
-import { failuresIn, rolloutStep } from '../../trials/failures.ts';
+import { failuresIn, rolloutStep, type StepOf, stepsOfList } from '../../trials/failures.ts';
 import type { Planning } from '../../trials/planner.ts';
 import { hasStarted, idsOf, oncePerRun, type Trial } from '../../trials/trial.ts';
 import {
@@ -26,6 +27,7 @@ import {
   type Upgraded,
   type UpgradeOptions,
 } from '../../trials/upgrade-runs.ts';
+import { type Observation, observationsOf } from '../before-after.ts';
 import type { BaseSetup } from '../change.ts';
 import { blame } from '../compare/blame.ts';
 import { settingsOf } from '../compare/read-change.ts';
@@ -129,6 +131,7 @@ export async function upgradeStep(
   if (ran === null) return null;
   const { reportDir } = ran;
   creditCures(hasStarted(ran) ? ran.ofFailover : ran, fresh, state);
+  state.observations.push(...failoverOfBase(ran));
   const defect = defectOfBase(from, ran.report, ran.failure);
   if (defect) return skip(`${defect}; see ${reportDir}`);
   if (ran.failure instanceof UnsuitableFaultError) {
@@ -167,13 +170,15 @@ async function judgeRollout(
     {
       stage: 'upgrade',
       first,
+      onlyStep: rolloutStep,
       again: (number) => ({
         head: { name: numbered(first.name, number), purpose: 'the upgrade again', freshInstall },
         plan: isAfterFailover ? afterFailover(again) : again,
       }),
       control: whyNoControl ?? restartOf(upgrade, isAfterFailover),
+      learn: (one) => void noted(one, state),
       read(given) {
-        const one = noted(given, state);
+        const one = { ...given, reportDir: relative('.', given.reportDir) };
         const isReached = isAfterFailover ? reachedRollout(one) : hasStarted(one);
         if (isReached || one.report.verdict !== 'fail') return withoutFailover(one);
         return { ...one, report: { ...one.report, verdict: 'inconclusive', checks: [] } };
@@ -206,6 +211,16 @@ function rulingOn(trial: Trial, { hidden }: PlannedUpgrade, { linted }: UpgradeC
     untestable: [...(hidden?.undecided ?? []), ...gapsOfOperator(trial).map(({ text }) => text)],
     withLossAllowed: () => findingsWithLossAllowed(trial),
   });
+}
+
+/** The base's start, and its deletion before the rollout, stand in where it has no run of its own. */
+function failoverOfBase({ report, ofFailover }: Upgraded): readonly Observation[] {
+  const own = ofFailover?.report ?? report;
+  const stepOf: StepOf = (id) => {
+    const step = id === undefined || isMove(id) ? null : stepsOfList(own.faultList)(id);
+    return step?.fault === defaultFault ? step : null;
+  };
+  return observationsOf('base', own, stepOf).map((one) => ({ ...one, isIncidental: true }));
 }
 
 /** A change that passes has had no run of the base, but its rollout may begin with one that fails. */

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { objectName } from '../../kube/manifest-source.ts';
-import { destructiveWorkloads } from '../../source/select/left-out.ts';
+import { destructiveWorkloads } from '../../source/select/destructive.ts';
 import { evictionPolicy, hasDataVolume, persistenceOf } from '../../source/server/persistence.ts';
 import type { LintedRelease, ReleaseProblem, ReleaseRule } from '../rule.ts';
 import { whenOnlyCopy } from '../severity.ts';
@@ -23,7 +23,7 @@ export const lastCopyRuleId = 'last-copy-removed';
 
 function addedDestruction(release: LintedRelease, previous: LintedRelease): ReleaseProblem[] {
   const old = destructiveWorkloads(previous);
-  const known = new Map(old.map(({ workload, effect }) => [objectName(workload), effect]));
+  const known = new Map(old.map((one) => [objectName(one.workload), one]));
   const servers = previous.servers.filter(({ kind }) => kind === 'data');
   // What the release before empties too is not kept.
   const keepsData =
@@ -32,7 +32,10 @@ function addedDestruction(release: LintedRelease, previous: LintedRelease): Rele
       (one) => hasDataVolume(one) && persistenceOf(one).acrossStop === true && !evictionPolicy(one),
     );
   return destructiveWorkloads(release)
-    .filter(({ workload, effect }) => !isDeepStrictEqual(known.get(objectName(workload)), effect))
+    .filter(({ workload, effect, empties }) => {
+      const was = known.get(objectName(workload));
+      return !isDeepStrictEqual(was?.effect, effect) || (empties && !was?.empties);
+    })
     .map(({ workload, empties, effect: { commands, schedule } }) => ({
       origin: { object: workload, path: ['metadata', 'name'] },
       severity: empties && keepsData ? 'error' : 'warning',
@@ -88,7 +91,7 @@ export const releaseRules: readonly ReleaseRule[] = [
       'a workload of the next release newly sends a command such as FLUSHALL or SHUTDOWN',
     severity: {
       errorWhen:
-        'it names a server that saves to a claim and has no allkeys eviction policy, and flushes all keys or database 0, which nothing did before',
+        'its command connects to a server that saves to a claim and has no allkeys eviction policy, and flushes all keys or database 0, which nothing did before',
     },
     fix: { summary: 'Remove the command; if it is intended, suppress this rule' },
     confirm: 'redis-cli info commandstats',

@@ -176,6 +176,18 @@ export const fault = object('One victim of one fault', {
       survivingGap,
     ),
   ),
+  impact: optional(
+    object('What this fault cost the load; left out without load', {
+      lostWrites: orNull(count('Acknowledged writes that it lost, number; null: not known')),
+      outageMs: number('Its longest gap between surviving writes to a key, ms'),
+      ending: optional(
+        oneOf(
+          ['never', 'by-release'],
+          'The gap lasted to the end of the load, or until the run ended the fault',
+        ),
+      ),
+    }),
+  ),
   dose: optional(
     object('For the first victim of a fault with parameters: those, and the load under them', {
       durationMs: number('Planned duration, ms'),

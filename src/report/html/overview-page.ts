@@ -122,7 +122,7 @@ export function overviewBanner(
 ): string {
   const up = own.folder === '.' ? '' : '../';
   const others = runs.filter((run) => run !== own).map((run) => html` · ${linkTo(run, up)}`);
-  return html`<p class="why ${verdict}">This page shows one run. The whole result is <b class="${isQualified && verdict === 'pass' ? 'lossy' : verdict}">${badge}</b>: ${reason}.<br><a href="${up}${overviewFile}">The whole result</a>${others}</p>`
+  return html`<p class="why ${verdict}">This page shows one run. The whole result is <b class="${isQualified && verdict === 'pass' ? 'lossy' : verdict}">${badge}</b>: ${reason.replace(/\.?$/, '.')}<br><a href="${up}${overviewFile}">The whole result</a>${others}</p>`
     .markup;
 }
 

@@ -8,7 +8,7 @@ import { asList, asMap } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import { replicasOf } from '../../model/kube/workload.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';
-import { isUsersCluster, providerTraits } from '../../model/provider-traits.ts';
+import { isUsersCluster, providerTraits, sharedCluster } from '../../model/provider-traits.ts';
 import { podOf } from '../../source/parts/redis-service.ts';
 import { wantedPods, workloadsOf } from '../../source/parts/wanted-pods.ts';
 import type { Setup } from '../../source/setup.ts';
@@ -107,13 +107,6 @@ export function defaultJobs(
         kindNodes / nodes,
       );
   return Math.max(1, Math.floor(fitting));
-}
-
-/** Names the cluster that all runs would share; false if each has a place of its own. */
-export function sharedCluster({ provider, setup }: Plan): string | false {
-  if (setup.existing) return 'the existing set-up';
-  if (isUsersCluster(provider.name)) return 'your cluster';
-  return provider.reuseCluster !== undefined && `the reused cluster ${provider.reuseCluster}`;
 }
 
 /** @throws UsageError for several jobs that would share one cluster */

@@ -6,11 +6,8 @@ import { indexSource, isWorkload } from '../../kube/resolved/objects.ts';
 import { isCustomResource } from '../../kube/scope.ts';
 import { asList, asMap, textsIn } from '../../model/json-value.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
-import { serverWorkloads } from '../parts/workloads.ts';
-import { hasWord, podTexts } from '../server/texts.ts';
 import { suppliesSecret } from './closure.ts';
 import { namedObjects, podReferences, selectorOf } from './related-objects.ts';
-import { clientProgram, hostsOf } from './supporting-workloads.ts';
 
 export interface SplitSource {
   readonly objects: readonly KubeObject[];
@@ -85,75 +82,4 @@ function selectsAny(index: SourceIndex, object: KubeObject, kept: readonly KubeO
         (one.kind !== 'Namespace' && names.includes(one.metadata.name)) ||
         (isCustomResource(one) && selectsPodsOf(one, selector))),
   );
-}
-
-export interface DestructiveWorkload {
-  readonly workload: KubeObject;
-  /** What the workload sends and when, without arguments, which may be secret. */
-  readonly effect: {
-    readonly commands: readonly string[];
-    readonly schedule: unknown;
-  };
-  /** Whether it surely empties these servers: it names them, and a client gets the command. */
-  readonly empties: boolean;
-}
-
-/** A configuration that renames a command does not send it. */
-const flush = /(?<!rename-command\s+)\b(flushall|flushdb|swapdb)\b/gi;
-/** These commands are common words, so they count only as arguments of a client. */
-const destructiveArgument =
-  /(?<=[\s"'])(shutdown|del|unlink|client\s+(kill|pause)|debug\s+(sleep|segfault|reload|restart)|(script|function)\s+flush|acl\s+deluser)(?=[\s"')]|$)/gi;
-
-/** The workloads, kept or not, whose scripts delete the kept servers' data or cut off their clients. */
-export function destructiveWorkloads(source: SplitSource): readonly DestructiveWorkload[] {
-  const index = indexWhole(source);
-  const senders = index.workloads.flatMap((workload) => {
-    const commands = destructiveCommands(podTexts(index, workload).script);
-    const { schedule = null, suspend } = asMap(workload.spec);
-    return commands.length > 0 && suspend !== true
-      ? { workload, effect: { commands, schedule } }
-      : [];
-  });
-  if (senders.length === 0) return [];
-  const { redis, sentinels } = serverWorkloads(index.objects, null);
-  const servers = [...redis, ...sentinels];
-  const ours = source.objects.filter((one) => servers.includes(one) || isCustomResource(one));
-  const others = servers.filter((one) => !ours.includes(one));
-  return senders.flatMap(({ workload, effect }) => {
-    if (servers.includes(workload)) return [];
-    const { script, configuration } = podTexts(index, workload);
-    const names = (text: string, some: readonly KubeObject[]): boolean =>
-      some.some((server) => {
-        const suffix = index.areNear(server, workload) ? '' : `.${server.metadata.namespace}`;
-        return hostsOf(index, [server]).some((host) => hasWord(text, host + suffix));
-      });
-    const naming = [script, configuration].find((text) => names(text, [...ours, ...others]));
-    // The address may be in a Secret that the source does not show.
-    const isAimed =
-      naming === undefined
-        ? ours.some((server) => index.areNear(server, workload))
-        : names(naming, ours);
-    const empties =
-      naming !== undefined && !names(naming, others) && clientCalls(script).some(emptiesAll);
-    return isAimed ? { workload, effect, empties } : [];
-  });
-}
-
-function clientCalls(script: string): readonly string[] {
-  return script.split(/[\n;&]/).filter((call) => clientProgram.test(call));
-}
-
-/** Another database than the first may be a cache beside the kept data. */
-function emptiesAll(call: string): boolean {
-  const [, command] = /(?:^|[\s"'])(flushall|flushdb)(?=[\s"')]|$)/i.exec(call) ?? [];
-  const mayChooseDatabase = /\s["']?(-n|-u)["']?\s/.test(call);
-  return command !== undefined && (command.toLowerCase() === 'flushall' || !mayChooseDatabase);
-}
-
-export function destructiveCommands(script: string): readonly string[] {
-  const found = [
-    ...(script.match(flush) ?? []),
-    ...clientCalls(script).flatMap((call) => call.match(destructiveArgument) ?? []),
-  ];
-  return [...new Set(found.map((one) => one.toUpperCase().replace(/\s+/, ' ')))].sort();
 }

@@ -83,6 +83,7 @@ test('every released input and output is still there', () => {
     'comparison',
     'upgrade-verdict',
     'base-commit',
+    'parts',
     'history-dir',
     'history-days',
   ]);

@@ -31,7 +31,7 @@ test.each([
   const step = await pullRequest({ ...whole, ...plan(excluding + more) }, edit);
   expect([step.outcome, step.faults]).toEqual(['success', []]);
   expect(step.comment.includes(edited)).toBe(isNamed);
-  expect(step.comment.includes('partly untested')).toBe(isNamed);
+  expect(step.comment.includes('Not tested: ')).toBe(isNamed);
 });
 
 test('a new entry is a weaker plan, and removes no workload', async () => {

@@ -34,7 +34,7 @@ test.each<[string, Files]>([
   ['an ExternalSecret that Redis does not read', { 'deploy/login.yaml': externalSecret }],
 ])('a change to %s passes without a run', async (_, changes) => {
   const { outcome, faults, outputs, log, comment } = await pullRequest(shop, changes);
-  expect(comment).toMatch(/^## ✅ Pass: Redis is unchanged\n/);
+  expect(comment).toMatch(/^## ✅ Pass: Not blocked, because Redis is unchanged\.\n/);
   expect([outcome, faults]).toEqual(['success', []]);
   expect(outputs).toEqual({
     verdict: 'pass',

@@ -24,7 +24,7 @@ test.skipIf(!hasHelm)('a blocked change names the changed value and its line', a
     { 'prod.yaml': 'other: 20Gi\nsize: 20Gi\n' },
   );
   expect(summary.match(/^#.*/gm)).toEqual([
-    '## ❌ Fail: worse than the base; lint finds that this change harms the running set-up',
+    '## ❌ Fail: Blocked, because lint finds that this change harms the running set-up.',
     '### How to proceed',
     '### What changed',
     '### Why',
@@ -32,7 +32,9 @@ test.skipIf(!hasHelm)('a blocked change names the changed value and its line', a
   expect(summary).toContain('storage: 8Gi → 20Gi, at prod.yaml:2');
   expect(summary).toMatch(/\*\*Fix:.* At prod.yaml:2/);
   expect(summary).not.toContain('drawn');
-  expect(comment.trim()).toBe(summary.trim());
+  expect(comment).toMatch(
+    /^## ❌ Fail.*Cause:.*Fix:.*Changed:.*8Gi → 20Gi.*How to proceed.*<details>/s,
+  );
 });
 
 test('a warning stands once, and in a fold if the base has it', async () => {
@@ -74,11 +76,11 @@ test.each<[string, (value: string) => string]>([
   expect(summary + log).not.toMatch(/walrus|pelican/);
 });
 
-test('the heading of a pass names the writes that its upgrade lost', async () => {
+test('the opening of a pass names the writes that its upgrade lost', async () => {
   const lossy = reportOf({ operations: { ...reportOf().operations, lost: 7 } });
   const head = files(redis.replace('appendonly no', 'hz 20'));
   const { summary } = await pullRequest(files(redis), head, { reports: [reportOf(), lossy] });
-  expect(summary).toMatch(/^## ⚠️ Pass, .*7 writes lost/);
+  expect(summary).toMatch(/^## ⚠️ Pass: .*\n\nDeploying it can lose writes \(7 in the test\)/);
 });
 
 test('free text is not quoted, because it may be a secret under any name', async () => {
@@ -106,5 +108,7 @@ test('a set-up that moves with its plan is not taken for a new one', async () =>
     { 'old.yaml': redis },
     { 'old.yaml': null, ...files(redis) },
   );
-  expect(summary).toMatch(/^## ⚠️ Pass, not compared with the base.*removes old.yaml/s);
+  expect(summary).toMatch(
+    /^## ⚠️ Pass.*Not tested: anything that needs the base.*removes old.yaml/s,
+  );
 });

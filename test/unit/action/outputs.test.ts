@@ -35,6 +35,7 @@ test('every output is set from the report; promotion counts from the containerâ€
     'comparison',
     'upgrade-verdict',
     'base-commit',
+    'parts',
     'history-dir',
     'history-days',
   ];

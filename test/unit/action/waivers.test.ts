@@ -41,7 +41,7 @@ describe('a waiver', () => {
     const { outcome, outputs, comment } = await pullRequest(files(redis), head, options);
     expect(outcome).toBe('success');
     expect(outputs).toMatchObject({ verdict: 'pass', 'upgrade-verdict': 'pass' });
-    expect(comment).toMatch(/^## ⚠️ Pass, with a waiver/);
+    expect(comment).toMatch(/^## ⚠️ Pass.*because a waiver accepts/);
     expect(comment).toContain(`accepts ${rule} (ran it, see &lt;b&gt; (ticket 7))`);
   });
 

@@ -22,7 +22,7 @@ const folders = ['workflows', '.github/workflows', 'test/fixtures/act'];
 const files = folders.flatMap((folder) =>
   readdirSync(join(root, folder)).map((name) => `${folder}/${name}`),
 );
-const examples = ['pull-request', 'nightly', 'version-matrix', 'bring-your-own', 'upgrade'];
+const examples = ['single-job', 'nightly', 'version-matrix', 'bring-your-own', 'upgrade'];
 
 interface Step {
   readonly name?: string;
@@ -312,13 +312,58 @@ describe('the workflow that init writes', () => {
   const action = `${toolRepository}@${'a'.repeat(40)}`;
   const plans = ['prod', '1.0'].map((name) => ({ name, path: `.github/redis-chaos/${name}.yaml` }));
 
-  test.each([1, 2])('for %i plans is valid, and always starts the required check', (count) => {
-    const text = workflowText(action, plans.slice(0, count));
-    const { on, jobs } = parse(text);
-    expect(complaints('written.yml', text)).toEqual([`not pinned to a commit: uses: ${action}`]);
-    expect(on).toEqual({ pull_request: null, merge_group: null });
-    expect(jobs[requiredCheck].if).toBe(count === 1 ? undefined : 'always()');
+  test.each([1, 2])('for %i plans takes the same steps in each job of a plan', (count) => {
+    const some = plans.slice(0, count).map((plan, at) => ({
+      ...plan,
+      ...(at === 0 && { needsHelmfile: true, needsSubmodules: true }),
+    }));
+    const text = workflowText('./', some);
+    expect(complaints('written.yml', text)).toEqual([]);
+    const { [requiredCheck]: gate, ...jobs } = parse(text).jobs;
+    const stepsOf = ({ steps }) =>
+      steps.flatMap(
+        ({ name, id, with: inputs }) => name ?? (id === 'chaos' ? inputs.plan : (id ?? [])),
+      );
+    expect(Object.values(jobs).map(stepsOf)).toEqual([
+      ...Array(5).fill(['parent', 'Install helmfile', plans[0].path]),
+      ...Array(5 * (count - 1)).fill([plans[1].path]),
+    ]);
+    const deciding = Object.keys(jobs).filter((id) => id.startsWith('decide'));
+    expect([[gate.needs].flat(), gate.if]).toEqual([deciding, 'always()']);
+    const passes = (...results) => {
+      const RESULT = gate.steps[0].env.RESULT.replaceAll(/\$\{\{.*?\}\}/g, () => results.shift());
+      return spawnSync('/bin/sh', ['-ec', gate.steps[0].run], { env: { RESULT } }).status === 0;
+    };
+    expect(passes('success', 'success')).toBe(true);
+    for (const last of ['failure', 'cancelled', 'skipped'])
+      expect(passes(...['success', last].slice(-count))).toBe(false);
   });
+
+  test("gives no plan another's runs", () => {
+    const { jobs } = parse(workflowText('./', plans));
+    const inputsOf = (id, key) => jobs[id].steps.flatMap((step) => step.with?.[key] ?? []);
+    expect(['decide-1', 'decide-2'].flatMap((id) => inputsOf(id, 'pattern'))).toEqual([
+      'redis-chaos-1-part-*',
+      'redis-chaos-2-part-*',
+    ]);
+    expect(inputsOf('deploy-more-2', 'name')[0]).toMatch(/^redis-chaos-2-part-second-/);
+  });
+
+  test('has a single job for a plan that needs one runner', () => {
+    const { jobs } = parse(workflowText(action, [{ ...plans[0], needsOneRunner: true }]));
+    expect(Object.keys(jobs)).toEqual([requiredCheck]);
+  });
+
+  test.each([1, 2])(
+    'with single jobs for %i plans is valid, and always starts the required check',
+    (count) => {
+      const text = workflowText(action, plans.slice(0, count), true);
+      const { on, jobs } = parse(text);
+      expect(complaints('written.yml', text)).toEqual([`not pinned to a commit: uses: ${action}`]);
+      expect(on).toEqual({ pull_request: null, merge_group: null });
+      expect(jobs[requiredCheck].if).toBe(count === 1 ? undefined : 'always()');
+    },
+  );
 
   test.each([1, 2])(
     'for %i plans runs only installations and the gate, and shares no token',
@@ -326,7 +371,7 @@ describe('the workflow that init writes', () => {
       const some = plans
         .slice(0, count)
         .map((plan) => ({ ...plan, needsHelmfile: true, needsSubmodules: true, renders: true }));
-      const [check, nightly] = [workflowText('./', some), nightlyText(action, some)];
+      const [check, nightly] = [workflowText('./', some, true), nightlyText(action, some)];
       expect(complaints('written.yml', check)).toEqual([]);
       const scripts = (text: string) =>
         Object.values((parse(text) as Workflow).jobs)
@@ -354,7 +399,7 @@ describe('the workflow that init writes', () => {
   );
 
   test('installs helmfile only on the processor and from the archive of its checksum', () => {
-    const text = workflowText(action, [{ name: 'a', path: 'a.yaml', needsHelmfile: true }]);
+    const text = workflowText(action, [{ name: 'a', path: 'a.yaml', needsHelmfile: true }], true);
     const { run, env } = parse(text).jobs[requiredCheck].steps.find((step: Step) => step.run);
     const dir = mkdtempSync(join(tmpdir(), 'rkc-helmfile-'));
     onTestFinished(() => rmSync(dir, { recursive: true }));
@@ -392,7 +437,7 @@ describe('the workflow that init writes', () => {
   });
 
   test('runs each plan, and its gate fails unless all passed', () => {
-    const { jobs } = parse(workflowText(action, plans));
+    const { jobs } = parse(workflowText(action, plans, true));
     expect(jobs.plan.strategy.matrix.include).toEqual(
       plans.map(({ name, path }) => ({ name, plan: path })),
     );

@@ -75,6 +75,8 @@ test.each([
   ['two sides that never form', [run('topology-formed install')], [run('topology-formed install')], 'pass', 'cb'],
   ['a change that never forms', [run('topology-formed install')], [ghosts], 'fail', 'cbcbb'],
   ['a refused upgrade, which no restart could share', [run('upgrade-accepted rollout')], [run()], 'fail', 'cc'],
+  ['an upgrade that an old failure leaves undecided', [open(run('no-ghosts rollout'), 'upgrade-accepted rollout')], [run('no-ghosts rollout')], 'pass', 'cb'],
+  ['an upgrade that is undecided by itself', [open(run(), 'upgrade-accepted rollout')], [run('no-ghosts rollout')], 'inconclusive', 'cbc'],
   ['an undecided change', [undecided], [run()], 'inconclusive', 'cc'],
   ['a change that is undecided once', [undecided, run()], [run()], 'pass', 'cc'],
   ['an undecided run that is a repeat already', [{ ...undecided, isRepeat: true }], [run()], 'inconclusive', 'c'],

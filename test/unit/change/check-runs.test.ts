@@ -1,6 +1,8 @@
+import { execFileSync } from 'node:child_process';
 import {
   cpSync,
   existsSync,
+  globSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -10,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { checkAgainstRef } from '../../../src/change/against-ref.ts';
+import { checkAgainstRef, partAgainstRef } from '../../../src/change/against-ref.ts';
 import { writeChangePage } from '../../../src/change/change-page.ts';
 import { changeLines } from '../../../src/change/result-text.ts';
 import * as failover from '../../../src/checker/failover-facts.ts';
@@ -113,9 +115,8 @@ async function check(
   const source = { ...emptySource, values: { manifests: 'redis.yaml', ...values } };
   const request = { base: '../base', planPath: null, source, failOn: 'failure', jobs, ...more };
   const timer = setInterval(endOne, 5);
-  const result = await checkAgainstRef(request, options, signal).finally(() =>
-    clearInterval(timer),
-  );
+  const command = more.spread?.part ? partAgainstRef : checkAgainstRef;
+  const result = await command(request, options, signal).finally(() => clearInterval(timer));
   return { ...result, kinds, places, plans, said, mostAtOnce };
 }
 
@@ -143,6 +144,18 @@ test("the base runs in its own folder, and reports into the head's", async () =>
   ]);
 });
 
+test('no repeat begins for a failure that the base has shown too', async () => {
+  const failing = [outcome(old)];
+  const order = (names) => Math.max(0, names.indexOf('base'), names.indexOf('report'));
+  const { places } = await check(
+    { 'fresh-install': failing, control: failing },
+    { jobs: 3, order },
+  );
+  expect(places.map(([, folder]) => folder).filter((one) => /(base|install)-\d/.test(one))).toEqual(
+    [],
+  );
+});
+
 describe('a check that stays undecided', () => {
   const job = { id: 'app-survives', verdict: 'inconclusive', doubt: 'ambiguous' };
   const waive = (id) =>
@@ -157,7 +170,7 @@ describe('a check that stays undecided', () => {
       blocks: false,
       kinds: ['fresh-install', 'control', 'upgrade', 'only'],
     });
-    expect(headline()).toContain('partly untested');
+    expect(caveat()).toContain('Not tested: app-survives');
     expect(read('report/comment.md')).toContain('app-survives in master-delete, which the base');
   });
 
@@ -170,7 +183,7 @@ describe('a check that stays undecided', () => {
     ]);
     waive('app-survives');
     expect((await check(outcomes)).blocks).toBe(false);
-    expect(headline()).toContain('partly untested');
+    expect(caveat()).toContain('Not tested: app-survives');
   });
 
   test.each([
@@ -300,7 +313,7 @@ describe('a worse failover', () => {
     const reverse = { 'fresh-install': events.upgrade, upgrade: events['fresh-install'] };
     expect((await compared(['', ''], {}, reverse)).comparison).toBe('better');
     expect(read('report/comment.md')).toContain(
-      'better than the base: it cures masterauth-missing',
+      'it cures a defect of the base: masterauth-missing',
     );
   });
 
@@ -340,6 +353,7 @@ describe('a worse failover', () => {
 });
 
 const headline = () => read('report/comment.md').split('\n')[0];
+const caveat = () => read('report/comment.md').split('\n')[2];
 const inRollout = (...failures) => ({
   ...outcome(...failures),
   faults: [{ ...faultOf({}), name: 'upgrade' }],
@@ -350,10 +364,11 @@ describe('a fresh install that fails', () => {
     const result = await check({ 'fresh-install': [outcome(old)], control: [outcome(old)] });
     expect(result).toMatchObject({
       blocks: false,
-      comparison: 'same',
+      comparison: null,
       kinds: ['fresh-install', 'control', 'upgrade', 'only'],
     });
-    expect(headline()).toMatch(/Pass, with an old defect, partly untested.*: the same as the base/);
+    expect(headline()).toMatch(/⚠️ Pass.*nothing fails that does not fail in the base too/);
+    expect(caveat()).toContain('Not tested: whether the checks that the base fails got worse');
     expect(read('report/comment.md')).toContain('cannot get worse: routes-kept in master-delete');
     expect(read('report/comment.md')).not.toContain('nothing can block');
   });
@@ -361,19 +376,26 @@ describe('a fresh install that fails', () => {
   test('for a new defect is worse than the base, with its counts', async () => {
     const outage = { id: 'outage-within-budget', neededBudgetMs: 32_200 };
     const { waysThrough } = await check({ 'fresh-install': [outcome(outage)] });
-    expect(headline()).toContain(
-      'worse than the base: it fails outage-within-budget in master-delete (2 of 2 runs with the change, 0 of 3 of the base)',
-    );
+    expect(headline()).toContain('worse than the base: writes resumed too late (master deleted)');
+    expect(read('report/comment.md')).toContain('| passes (3 runs) | ❌ fails (2 runs) |');
     expect(waysThrough.map(({ text }) => text)).toEqual([
       expect.stringMatching(/^Fix the change/),
       expect.stringContaining('assert.outageBudget in the plan to 33s'),
     ]);
   });
 
+  test('gets no budget for an outage beside another failure', async () => {
+    const outage = { id: 'outage-within-budget', neededBudgetMs: 32_200 };
+    const { waysThrough } = await check({
+      'fresh-install': [outcome({ id: 'promotion' }, outage)],
+    });
+    expect(waysThrough.map(({ text }) => text)).toEqual([expect.stringMatching(/^Fix the change/)]);
+  });
+
   test('only once is not shown to be the change', async () => {
     const result = await check({ 'fresh-install': [outcome(old), outcome()] });
     expect(result).toMatchObject({ blocks: false, comparison: 'not-shown' });
-    expect(headline()).toContain('(1 of 2 runs with the change, 0 of 1 of the base)');
+    expect(read('report/comment.md')).toContain('| passes | ❌ fails in 1 of 2 runs');
   });
 
   const unformed = { ...outcome({ id: 'topology-formed' }), faults: [] };
@@ -386,7 +408,7 @@ describe('a fresh install that fails', () => {
       upgradeVerdict: 'skipped',
     });
     expect(result.kinds).toEqual(['fresh-install', 'control', 'control', 'control']);
-    expect(headline()).toContain('it cures topology-formed in install');
+    expect(headline()).toContain('it cures a defect of the base: the set-up was unhealthy');
   });
 
   const down = { ...outcome({ id: 'topology-formed', isDown: true }), faults: [] };
@@ -394,7 +416,7 @@ describe('a fresh install that fails', () => {
   test('without a ready master is worse than a base that serves, but does not form', async () => {
     const result = await check({ 'fresh-install': [down], control: [unformed] });
     expect(result).toMatchObject({ blocks: true, comparison: 'worse' });
-    expect(headline()).toContain('it fails topology-formed (no ready master) in install');
+    expect(headline()).toContain('before any fault (no ready master; install)');
     expect(read('report/comment.md')).not.toContain('cannot get worse');
   });
 
@@ -442,7 +464,7 @@ describe('a fresh install that fails', () => {
     ['a set-up that never forms', unformed, unformed],
   ])('as the base does passes, with %s', async (_, head, base) => {
     const result = await check({ 'fresh-install': [head], control: [base] });
-    expect(result).toMatchObject({ blocks: false, comparison: 'same' });
+    expect(result).toMatchObject({ blocks: false, failures: [{ state: 'old' }] });
   });
 
   // biome-ignore format: one case in each line
@@ -479,14 +501,15 @@ describe('a fresh install that fails', () => {
     expect(result.blocks).toBe(blocks);
   });
 
-  test('has a comment of at most 300 words outside its folds, which says how to proceed', async () => {
+  test('has a comment of at most 200 words beside its table and folds, with the cause before the waiver', async () => {
     const message = 'word '.repeat(150);
     const warnings = ['a', 'b', 'c'].map((id) => ({ id, message, evidence: [] }));
     const failure = { ...old, headline: message, why: message, observed: message };
     await check({ 'fresh-install': [{ ...outcome(failure), warnings }] });
-    const open = read('report/comment.md').replaceAll(/<\/summary>.*?<\/details>/gs, '');
-    expect(open.split(/\s+/).length).toBeLessThanOrEqual(300);
-    expect(open.match(/^###.*/m)[0]).toBe('### How to proceed');
+    const open = read('report/comment.md').replaceAll(/<\/summary>.*?<\/details>|^\|.*?$/gms, '');
+    expect(open.split(/\s+/).length).toBeLessThanOrEqual(200);
+    expect(read('report/comment.md').split(/\s+/).length).toBeLessThan(1700);
+    expect(open).toMatch(/Cause:.*Changed:.*### How to proceed/s);
     expect(read('report/comment.md')).toContain(message);
   });
 });
@@ -501,7 +524,9 @@ describe('a step behind an old failure', () => {
     expect(result.kinds.slice(3)).toEqual(['only', 'base-only', 'base-only', 'base-only']);
     for (const { faults } of result.plans.slice(3))
       expect(faults.steps.map(({ fault }) => fault)).toEqual(['process-kill']);
-    expect(headline()).toContain('it fails data-kept in process-kill');
+    expect(result.failures).toContainEqual(
+      expect.objectContaining({ check: 'data-kept', step: 'process-kill', state: 'new' }),
+    );
   });
 
   test('that both sides fail is an old defect', async () => {
@@ -534,10 +559,10 @@ describe('a step behind an old failure', () => {
 describe('a rollout that fails', () => {
   const loss = inRollout({ id: 'counter-continuity' });
 
-  test('as a restart of the base does passes, and its headline names the loss', async () => {
+  test('as a restart of the base does passes, and its opening names the loss', async () => {
     const result = await check({ upgrade: [loss], restart: [loss] });
     expect(result).toMatchObject({ blocks: false, kinds: ['fresh-install', 'upgrade', 'control'] });
-    expect(headline()).toContain('deploying it can lose writes through the old pods');
+    expect(caveat()).toContain("Deploying it can lose writes, as any restart of the base's pods");
   });
 
   test('blocks if three restarts of the base do not, whatever its fresh install fails', async () => {
@@ -561,11 +586,19 @@ describe('a rollout that fails', () => {
   });
 });
 
+/** What may depend neither on the room nor on the jobs. A run that nothing needed may add a cure. */
+const answerOf = ({ verdict, blocks, reason, failures, notes, runs }) => ({
+  ...{ verdict, blocks, reason },
+  failures: failures.filter(({ state }) => state !== 'cured'),
+  notes: notes.filter(({ title }) => title !== 'cured'),
+  runs: runs.map(({ reportDir }) => reportDir),
+});
+
 describe('several jobs', () => {
   const folders = () => readdirSync('report').filter((name) => !name.includes('.'));
   const last = (names) => names.length - 1;
 
-  test("start the upgrade and each stage's base beside the fresh install, and keep only what counts", async () => {
+  test("start the upgrade and each stage's base beside the fresh install, and compare them", async () => {
     const result = await check({}, { jobs: 4, order: last });
     expect(result.places.map(([, folder]) => folder)).toEqual([
       'report',
@@ -573,7 +606,7 @@ describe('several jobs', () => {
       'report/base',
       'report/base-restart',
     ]);
-    expect([result.verdict, folders()]).toEqual(['pass', ['upgrade']]);
+    expect([result.comparison, folders()]).toEqual(['same', ['base', 'base-restart', 'upgrade']]);
     expect(result.said.join()).toMatch(
       /because the set-up changes: .*hz.*stages: a fresh install, the upgrade from the base; up to 4 runs at once.*running: fresh-install, upgrade, base, base-restart/,
     );
@@ -616,7 +649,10 @@ describe('several jobs', () => {
       const upgrade = [{ ...inRollout(), whenCompared: inRollout(unapplied) }];
       const result = await check({ upgrade }, { jobs, order: last });
       expect(result).toMatchObject({ blocks: true, upgradeVerdict: 'fail' });
-      expect(folders()).toEqual(['upgrade', 'upgrade-2']);
+      expect(folders().filter((name) => !name.startsWith('base'))).toEqual([
+        'upgrade',
+        'upgrade-2',
+      ]);
     },
   );
 
@@ -640,10 +676,6 @@ describe('several jobs', () => {
     const ofInstall = [[], [], [old], [{ id: 'data-kept' }], [old, { id: 'no-ghosts' }], [open]];
     const ofRollout = [[], [], [{ id: 'counter-continuity' }], [{ id: 'no-ghosts' }], [open]];
     const three = (make, from) => [1, 2, 3].map(() => make(...from[below(from.length)]));
-    const answerOf = ({ verdict, blocks, reason, comparison, failures, notes, runs }) => ({
-      ...{ verdict, blocks, reason, comparison, failures, notes, folders: folders() },
-      runs: runs.map(({ reportDir }) => reportDir),
-    });
     const verdicts = new Set();
     for (let round = 0; round < 14; round++) {
       const outcomes = {
@@ -660,6 +692,150 @@ describe('several jobs', () => {
       verdicts.add(alone.verdict);
     }
     expect([...verdicts]).toEqual(expect.arrayContaining(['pass', 'fail']));
+  });
+});
+
+describe('a check that is spread over jobs', () => {
+  function commit(folder) {
+    const user = ['-c', 'user.name=test', '-c', 'user.email=test@localhost'];
+    for (const args of [['init'], ['add', '*.yaml'], ['commit', '--allow-empty', '-m', 'One']])
+      execFileSync('git', [...user, ...args], { cwd: folder, stdio: 'pipe' });
+  }
+  beforeEach(() => {
+    for (const name of ['GITHUB_RUN_ID', 'GITHUB_RUN_ATTEMPT']) vi.stubEnv(name, '');
+    for (const side of ['.', '../base']) commit(side);
+  });
+
+  const job = (outcomes, part, { folder = '../parts', values = {}, ...more } = {}) =>
+    check(outcomes, { ...more, values, request: { spread: { folder, part } } });
+
+  /** One matrix. Each of its jobs sees only the earlier ones. */
+  async function matrix(outcomes, name, values = {}) {
+    const { wanted } = await job(outcomes, 'count', { values });
+    for (const at of wanted.keys()) {
+      const part = { index: at + 1, count: wanted.length };
+      const own = { ...values, reportDir: `../uploads/${name}${at}` };
+      expect((await job(outcomes, part, { values: own })).made).toEqual([wanted[at]]);
+    }
+    if (wanted.length > 0) cpSync('../uploads', '../parts', { recursive: true });
+    return wanted;
+  }
+  const bothStages = ['fresh-install', 'upgrade', 'base', 'base-restart'];
+  const failing = { 'fresh-install': [outcome(old)] };
+
+  test.each([1, 4])(
+    'needs one matrix for a harmless change, and decides with %d jobs',
+    async (jobs) => {
+      expect(await matrix({}, 'first')).toEqual(bothStages);
+      expect(await matrix({}, 'second')).toEqual([]);
+      const result = await job(failing, null, { jobs });
+      expect(result).toMatchObject({ blocks: false, comparison: 'same', kinds: [] });
+    },
+  );
+
+  test('needs a second for the repeats of a failure', async () => {
+    await matrix(failing, 'first');
+    const repeats = await matrix(failing, 'second');
+    expect(repeats).toEqual(expect.arrayContaining(['fresh-install-2', 'base-2', 'base-3']));
+    expect(await job({}, null)).toMatchObject({ blocks: true, comparison: 'worse', kinds: [] });
+  });
+
+  test('credits a repair, which one job alone does not compare', async () => {
+    const outcomes = { control: [outcome({ id: 'no-ghosts' })] };
+    expect((await check(outcomes)).comparison).toBe(null);
+    expect(read('report/comment.md')).toContain('| master deleted | not run | passes |');
+    await matrix(outcomes, 'first');
+    expect((await job({}, null)).comparison).toBe('better');
+    expect(headline()).toContain('stale entries (master deleted; one run of the base)');
+  });
+
+  test('wants no run for a change that lint blocks', async () => {
+    edit('1Gi', '2Gi');
+    commit('.');
+    expect(await job({}, 'count')).toMatchObject({ wanted: [], kinds: [] });
+  });
+
+  test.each([
+    ['is missing', () => rmSync('../parts/first0', { recursive: true })],
+    ['lacks a file', () => rmSync('../parts/first0/events.ndjson')],
+    ['has an edited file', () => writeFileSync('../parts/first0/summary.md', '')],
+    ['has a broken record', () => writeFileSync('../parts/first0/part.json', '{')],
+  ])('makes a run itself whose folder %s', async (_, damage) => {
+    await matrix({}, 'first');
+    damage();
+    const result = await job({ 'fresh-install': [outcome({ id: 'data-kept' })] }, null);
+    expect(result).toMatchObject({ blocks: true, kinds: ['fresh-install', 'control', 'control'] });
+  });
+
+  const olderRelease = () => {
+    for (const name of globSync('../parts/**/part.json'))
+      writeFileSync(name, read(name).replace(/("toolVersion": ")/, '$10.'));
+  };
+  test.each([
+    ['change', () => commit('.'), {}],
+    ['base', () => commit('../base'), {}],
+    ['plan', () => {}, { rate: 70 }],
+    ['seed', () => vi.stubEnv('GITHUB_RUN_ID', '20000000000'), {}],
+    ['release', olderRelease, {}],
+    ['state of the files', () => edit('/hz', '/other'), {}],
+  ])('takes no run of another %s', async (what, alter, values) => {
+    const seeded = what === 'seed' ? {} : { seed: 1 };
+    await matrix({}, 'first', seeded);
+    alter();
+    const { kinds } = await job({}, null, { values: { ...seeded, ...values } });
+    expect(kinds).toEqual(['fresh-install', 'upgrade']);
+  });
+
+  test('keeps the decided runs in a further attempt, and makes the undecided ones anew', async () => {
+    const open = { id: 'app-survives', verdict: 'inconclusive', doubt: 'ambiguous' };
+    const outcomes = { 'fresh-install': [outcome(open)] };
+    for (const name of ['first', 'second']) await matrix(outcomes, name);
+    expect(await job({}, null)).toMatchObject({ verdict: 'inconclusive', kinds: [] });
+    vi.stubEnv('GITHUB_RUN_ATTEMPT', '2');
+    expect(await job({}, null)).toMatchObject({ verdict: 'pass', kinds: ['fresh-install'] });
+  });
+
+  test("makes a run again that its runner's error ended", async () => {
+    await matrix({ upgrade: [{ verdict: 'error' }] }, 'first');
+    expect(await job({}, null)).toMatchObject({ verdict: 'pass', kinds: ['upgrade'] });
+  });
+
+  test('stores no secret of a chart value, and no path of its machine', async () => {
+    for (const side of ['.', '../base']) {
+      cpSync(join(side, 'redis.yaml'), join(side, 'chart/templates/redis.yaml'));
+      writeFileSync(join(side, 'chart/Chart.yaml'), 'apiVersion: v2\nname: a\nversion: 1.0.0\n');
+      commit(side);
+    }
+    const values = { manifests: undefined, chart: 'chart', set: ['auth.password=walrus-tusk'] };
+    await matrix({}, 'first', values);
+    const records = globSync('../parts/**/part.json').map(read);
+    expect(records.join()).toContain('auth.password=******');
+    expect(records.join()).not.toMatch(/walrus|check-runs-/);
+  });
+
+  test('refuses to empty the folder of the earlier jobs', async () => {
+    await expect(job({}, null, { folder: 'report/parts' })).rejects.toThrow(/holds report.parts/);
+  });
+
+  test('gives the result of one job, whichever folders arrive', { timeout: 170_000 }, async () => {
+    const random = seededRandom(171);
+    const below = (count) => Math.floor(random.next() * count);
+    const pool = [[], [], [{ id: 'no-ghosts' }], [{ id: 'counter-continuity' }]];
+    const three = (make) => [1, 2, 3].map(() => make(...pool[below(pool.length)]));
+    const verdicts = new Set();
+    for (let round = 0; round < 5; round++) {
+      const [install, control] = [three(outcome), three(outcome)];
+      const [upgrade, restart] = [three(inRollout), three(inRollout)];
+      const outcomes = { 'fresh-install': install, control, upgrade, restart };
+      const alone = answerOf(await check(outcomes));
+      for (const name of ['first', 'second']) await matrix(outcomes, name);
+      for (const name of readdirSync('../parts').filter(() => below(4) === 0))
+        rmSync(`../parts/${name}`, { recursive: true });
+      expect(answerOf(await job(outcomes, null))).toEqual(alone);
+      for (const folder of ['../parts', '../uploads']) rmSync(folder, { recursive: true });
+      verdicts.add(alone.verdict);
+    }
+    expect(verdicts.size).toBe(2);
   });
 });
 
@@ -687,7 +863,9 @@ describe('the page', () => {
     expect(read('report/report.html')).toMatch(/FAIL.*href="index.html"/);
     expect(read('report/upgrade/report.html')).toContain('href="../index.html"');
     for (const file of ['summary.md', 'comment.md'])
-      expect(read(`report/${file}`)).toMatch(/^## ❌ Fail: .*### Fresh install.*### Upgrade from/s);
+      expect(read(`report/${file}`)).toMatch(
+        /^## ❌ Fail: .*\| master deleted .*\| rolling update /s,
+      );
     expect(JSON.parse(read('report/report.json')).verdict).toBe('pass');
   });
 
@@ -706,7 +884,7 @@ describe('the page', () => {
     const result = await check({ upgrade: [{ ...outcome(), warnings }] });
     expect(result).toMatchObject({ verdict: 'pass', blocks: false });
     expect(read('report/index.html')).toMatch(
-      /"verdict lossy">PASS, 1 warning<.*&lt;i&gt;old.*What changed/s,
+      /"verdict lossy">PASS, 1 warning<.*What changed.*&lt;i&gt;old/s,
     );
     expect(read('report/report.html')).toContain('<b class="lossy">PASS, 1 warning</b>');
     for (const file of ['summary.md', 'comment.md'])

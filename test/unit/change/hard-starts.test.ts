@@ -162,7 +162,7 @@ describe('the check', () => {
 
   test('adds each in a deployment of its own, and says why', async () => {
     const { made, plans, noteOf, blocks, comparison } = await check();
-    expect([made, blocks, comparison]).toEqual([all, false, 'same']);
+    expect([made, blocks, comparison]).toEqual([all, false, null]);
     expect(noteOf('hard starts added')).toBe(
       `${all.join(', ')}, because this changes the script server.sh`,
     );
@@ -215,7 +215,7 @@ describe('the check', () => {
     const both = failing('sentinels-agree');
     const outcomes = { 'start-without-dns': both, 'base-start-without-dns': both };
     const result = await check(outcomes);
-    expect(result).toMatchObject({ blocks: false, comparison: 'same', failures: [] });
+    expect(result).toMatchObject({ blocks: false, comparison: null, failures: [] });
     expect(result.noteOf('start-without-dns')).toContain('both sides fail sentinels-agree');
     expect(itemsOf(result).warnings.filter(({ link }) => !link)).toEqual([]);
     expect((await check({ ...outcomes, 'all-reboot': both })).blocks).toBe(true);

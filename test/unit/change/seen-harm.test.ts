@@ -93,6 +93,15 @@ describe('a new nightly command', () => {
     ['FLUSHALL', 'blocks', [redis()], [redis(), flush]],
     ['FLUSHDB', 'blocks', [redis()], [redis(), nightly('redis-cli -h kv flushdb async')]],
     ['FLUSHDB of another database', 'warns', [redis()], [redis(), nightly('redis-cli -h kv -n 2 flushdb')]],
+    ['FLUSHDB of database 0', 'blocks', [redis()], [redis(), nightly('redis-cli -h kv.shop.svc.cluster.local -n 0 flushdb')]],
+    ['FLUSHDB by a URL', 'blocks', [redis()], [redis(), nightly('redis-cli -u redis://kv:6379/0 flushdb')]],
+    ['FLUSHALL through a pipe', 'blocks', [redis()], [redis(), nightly('echo flushall | redis-cli -h kv-0.kv')]],
+    ["FLUSHALL to the script's variable", 'blocks', [redis()], [redis(), nightly('H=kv; redis-cli -h $H flushall')]],
+    ['a FLUSHDB that moves to database 0', 'blocks', [redis(), nightly('redis-cli -h kv -n 2 flushdb')], [redis(), nightly('redis-cli -h kv flushdb')]],
+    ['a FLUSHALL that moves to this Redis', 'blocks', [redis(), nightly('redis-cli -h cache.other.svc FLUSHALL')], [redis(), flush]],
+    ['FLUSHALL in another namespace', 'warns', [redis()], [redis(), nightly('redis-cli -h kv.staging.svc FLUSHALL')]],
+    ['FLUSHALL of a scratch server', 'warns', [redis()], [redis(), nightly('redis-cli -h kv --rdb a; redis-cli -p 7000 flushall')]],
+    ['a search for FLUSHALL in a reply', 'warns', [redis()], [redis(), nightly('redis-cli -h kv info | grep -i flushall')]],
     ['FLUSHALL to a cache', 'warns', [cache], [cache, flush]],
     ['FLUSHALL to a server that saves nothing', 'warns', [redis('--save, ""')], [redis('--save, ""'), flush]],
     ['FLUSHALL with loss: any', 'warns', [redis()], [redis(), flush], { loss: 'any' }],
@@ -106,6 +115,20 @@ describe('a new nightly command', () => {
 
 describe("a client's host", () => {
   const moved = (from, to) => check([redis(), web(from)], [redis(), web(to)]);
+
+  test('blocks in a misspelt namespace of a URL that takes its place', async () => {
+    const byUrl = web('kv').replace(
+      /env: .*/,
+      'env: [{name: REDIS_URL, value: "redis://kv.shpo.svc:6379"}]}',
+    );
+    const { said } = await check([redis(), web('kv.shop.svc')], [redis(), byUrl]);
+    expect(said('client-host-unknown')).toEqual(['blocks']);
+  });
+
+  test('blocks in the default namespace, where the repository has nothing', async () => {
+    const { said } = await moved('kv.shop.svc', 'kv.default.svc');
+    expect(said('client-host-unknown')).toEqual(['blocks']);
+  });
   test.each([
     ['kv.shop.svc.cluster.local', 'kv.shopp.svc.cluster.local', 'blocks'],
     ['kv', 'kv.shopp.svc', 'blocks'],

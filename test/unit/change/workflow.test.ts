@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { readWorkflows } from '../../../src/change/compare/workflow.ts';
+import { workflowText } from '../../../src/init/workflow-file.ts';
 import { openWorkspace } from '../../support/run-tool.ts';
 
 const check = '.github/workflows/check.yml';
@@ -52,3 +53,29 @@ test.each([
     expect((await read((text) => text)) !== (await read((text) => text.replace(from, to)))).toBe(reaches);
   }
 });
+
+test.each([
+  [1, {}],
+  [2, {}],
+  [1, { needsSubmodules: true, needsHelmfile: true }],
+])(
+  'a check of %i plans with %j that is spread over jobs is the same check',
+  async (count, more) => {
+    const plans = ['a', 'b']
+      .slice(0, count)
+      .map((name) => ({ name, path: `${name}.yaml`, ...more }));
+    const read = async (text) => {
+      using workspace = openWorkspace('unused');
+      mkdirSync(dirname(join(workspace.dir, check)), { recursive: true });
+      writeFileSync(join(workspace.dir, check), text);
+      return (await readWorkflows(workspace.dir, true)).reaching.get(check);
+    };
+    const [spread, single] = [false, true].map((one) =>
+      workflowText('org/redis-k8s-chaos@v1', plans, one),
+    );
+    expect(await read(spread)).toBe(await read(single));
+    const inOneJob = spread.replace(/( +)part: .*part.count.*/, '$&\n$1rate: 90');
+    expect(await read(inOneJob)).not.toBe(await read(single));
+    expect(await read(single.replace('a.yaml', 'c.yaml'))).not.toBe(await read(single));
+  },
+);

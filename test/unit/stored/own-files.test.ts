@@ -10,6 +10,7 @@ import { usingReportFolder } from '../../../src/stored/folder-claim.ts';
 import {
   checkReportFolder,
   movableFiles,
+  nestedRuns,
   openReportFolder,
 } from '../../../src/stored/report-folder.ts';
 import { openWorkspace, type Workspace } from '../../support/run-tool.ts';
@@ -137,6 +138,15 @@ describe("a user's file", () => {
     expect(left()).toEqual([...mine, 'first-run/logs/a.b.log', 'fix.patch'].sort());
     await command();
     expect(left()).toEqual([...mine, 'fix.patch'].sort());
+  });
+
+  test("stays with the command's other runs when the main run makes way for its second", async () => {
+    await command({ '.': ['report.json'], base: ['report.json'] });
+    const mine = put('base/notes.txt');
+    moveOwnFiles(dir, join(dir, 'first-run'), movableFiles(dir, 'first-run'));
+    openReportFolder(dir, undefined, ['first-run', ...nestedRuns(dir)]).useReserve();
+    const ours = ['first-run/report.json', 'base/report.json', `base/${marker}`];
+    expect(left()).toEqual([...mine, ...ours].sort());
   });
 });
 

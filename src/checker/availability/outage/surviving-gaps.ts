@@ -29,6 +29,7 @@ export function survivingGaps(
   run: RunIndex,
   records: readonly FaultRecord[],
   lost: readonly OpIndex[] | null,
+  rollbacks: ReadonlySet<IndexedFault> = new Set(),
 ): SurvivingGaps {
   const byKey = lostTimes(run, lost ?? []);
   const byFaults = [...byKey].filter(([key, lostUs]) => !mayBeEvicted(run, key, lostUs));
@@ -47,11 +48,15 @@ export function survivingGaps(
   const ended = described.ended && openGaps(surviving).length === 0;
   const heldMs = ended ? heldMsOf(run, records, longest) : null;
   const byFault = new Map(
-    (lost?.length ? run.faults : []).map((fault) => {
+    run.faults.map((fault) => {
       const gap = longestIn(outageSpan(run, fault));
-      return [fault.id, gap && describeGap(run, surviving, gap)];
+      return [fault.id, gap];
     }),
   );
+  const losers = byFaults.flatMap(([key, lostUs]) =>
+    faultsThatTook(run, key, lostUs, records, rollbacks),
+  );
+  const lossesKnown = lost !== null && byFaults.length === byKey.size;
   const outages = new Map(
     (records.some(({ handover }) => handover) ? run.faults : []).map((fault) => [
       fault.id,
@@ -66,17 +71,24 @@ export function survivingGaps(
       longestSurvivingGap: {
         ...described,
         ended,
-        lossesKnown: lost !== null && byFaults.length === byKey.size,
+        lossesKnown,
         ...(heldMs !== null && { heldMs }),
       },
     },
     records: records.map((record) => {
-      const survivingGap = byFault.get(record.id);
+      const gap = byFault.get(record.id);
+      const survivingGap = gap && describeGap(run, surviving, gap);
+      const isHeld = gap && heldMsOf(run, records, gap) !== null;
+      const ending = survivingGap?.ended === false ? 'never' : isHeld && 'by-release';
+      const lostWrites = lossesKnown ? losers.filter((id) => id === record.id).length : null;
       const outageMs = outages.get(record.id) ?? null;
       return {
         ...record,
         ...(outageMs !== null && { outageMs }),
         ...(survivingGap?.lost && { survivingGap }),
+        ...(survivingGap && {
+          impact: { lostWrites, outageMs: survivingGap.ms, ...(ending && { ending }) },
+        }),
       };
     }),
   };
@@ -89,6 +101,31 @@ function lostTimes({ history }: RunIndex, lost: readonly OpIndex[]): ReadonlyMap
   return new Map(
     byKey.map(([key, all]) => [key, Float64Array.from(all, (index) => endUs[index] ?? 0).sort()]),
   );
+}
+
+/**
+ * The id of the fault that took each lost write. A rollback takes all writes since some moment, so it
+ * took those that came before its recovery, unless a later one survived. Any other went in its own time.
+ */
+function faultsThatTook(
+  run: RunIndex,
+  key: string,
+  lostUs: Times,
+  records: readonly FaultRecord[],
+  rollbacks: ReadonlySet<IndexedFault>,
+): readonly (string | undefined)[] {
+  const kept = without(run.acknowledgedUs(key), lostUs);
+  const recoveries = [...rollbacks]
+    .toSorted((a, b) => a.beginUs - b.beginUs)
+    .map(({ id, beginUs, endUs }) => {
+      const ms = records.find((one) => one.id === id)?.timeline.firstAckMs;
+      return { id, beginUs, recoveredUs: typeof ms === 'number' ? ms * 1000 : endUs };
+    });
+  return Array.from(lostUs, (us) => {
+    const nextKeptUs = kept[firstFrom(kept, us)] ?? Infinity;
+    const taker = recoveries.find((one) => us < one.recoveredUs && one.beginUs < nextKeptUs);
+    return (taker ?? run.faults.findLast(({ beginUs }) => beginUs <= us) ?? run.faults[0])?.id;
+  });
 }
 
 /** A cache evicts a ledger as a whole, and then nothing tells which of its writes a fault lost. */
