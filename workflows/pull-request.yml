@@ -106,13 +106,13 @@ jobs:
           count-parts: true
   deploy-more:
     needs: [plan, plan-more]
-    if: ${{ !cancelled() && needs.plan-more.outputs.parts != '' }}
+    if: ${{ !cancelled() && needs.plan-more.result == 'success' && needs.plan-more.outputs.parts != '' }}
     runs-on: ubuntu-latest
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        part: ${{ fromJSON(needs.plan-more.outputs.parts || '[0]') }}
+        part: ${{ fromJSON(needs.plan-more.result == 'success' && needs.plan-more.outputs.parts || '[0]') }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

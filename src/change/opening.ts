@@ -1,6 +1,7 @@
 /** The two sentences with which every form of the check's result opens. Pure. */
 
 import { amount } from '../report/answers/tally.ts';
+import { stalledHostText } from '../report/text/host-text.ts';
 import { capitalised } from '../report/verdict-marks.ts';
 import { rolloutStep } from '../trials/failures.ts';
 import { failureWords } from './before-after.ts';
@@ -65,7 +66,7 @@ function cureText(result: ChangeResult): string {
   return result.curedFacts.map((id) => defects[id] ?? id).join(', ');
 }
 
-/** What was not tested, and what deploying will lose; empty if there is neither. */
+/** What was not tested, what deploying will lose, and what casts doubt on a block. It may be empty. */
 export function caveatOf(result: ChangeResult): string {
   const { notes, failures, steps, losesOldWrites, isCompared, runs } = result;
   const old = failures.filter(({ state }) => state === 'old' || state === 'unreached');
@@ -85,6 +86,9 @@ export function caveatOf(result: ChangeResult): string {
     gaps.length > 0 && `not tested: ${gaps.slice(0, maxGaps).join('; ')}${more}`,
     (losesOldWrites || lost > 0) &&
       `deploying it can lose writes${lost > 0 ? ` (${amount(lost)} in the test)` : ''}${losesOldWrites ? ", as any restart of the base's pods does" : ''}`,
+    ...runs.map(
+      ({ report }) => result.blocks && report.verdict === 'fail' && stalledHostText(report),
+    ),
   ]
     .flatMap((text) => (text ? `${capitalised(text)}.` : []))
     .join(' ');

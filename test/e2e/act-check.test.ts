@@ -28,6 +28,8 @@ const { STORE, INPUT_NAME, INPUT_PATH, INPUT_PATTERN } = process.env;
 if (!STORE) throw new Error('the storage is full');
 ${script}`;
 const standIns = {
+  // act copies the repository itself, and needs only a folder for the checkout that it skips.
+  checkout: 'process.exitCode = 1;',
   upload: standIn(`const filter = (path) => !basename(path).startsWith('.');
 if (fs.existsSync(INPUT_PATH)) fs.cpSync(INPUT_PATH, join(STORE, INPUT_NAME), { recursive: true, filter });`),
   download: standIn(`for (const name of fs.globSync(INPUT_PATTERN, { cwd: STORE }))
@@ -83,7 +85,7 @@ describe.skipIf(!hasAct)('the required check under act', () => {
     git('merge', '--no-ff', '--no-edit', sha);
     const event = join(scratch, 'event.json');
     writeFileSync(event, JSON.stringify({ pull_request: { head: { sha } } }));
-    const replaced = [...workflow.matchAll(/actions\/(\w+)-artifact@\w+/g)].map(
+    const replaced = [...workflow.matchAll(/actions\/([a-z]+)\S*@\w+/g)].map(
       ([action, name]) => `--local-repository=${action}=${join(scratch, name)}`,
     );
     const store = hasStorage ? mkdtempSync(join(scratch, 'store-')) : '';

@@ -42,13 +42,13 @@ test.for([
     change: 'turns appendonly on and suppresses the rule',
     head: server({ appendonly: 'yes', ignore: 'appendonly-switched-on' }),
     ofRun: 'fail',
-    says: /^## ⚠️ Pass, [\d,]+ writes lost, with a waiver, \d+ warnings:.*\*\*Waiver:.*\*\*Waived:\*\* data-kept/s,
+    says: /^## ⚠️ Pass, \d+ warnings: .*a waiver accepts.*Deploying it can lose writes.*\*\*Waiver:.*\*\*Waived:\*\* data-kept/s,
   },
   {
     change: 'seals its Secret again',
     head: server({ ciphertext: 'AgBBBBBB' }),
     ofRun: 'inconclusive',
-    says: /^## ⚠️ Pass, partly untested, \d+ warnings?:.*\*\*Not tested:\*\* the source of key password/s,
+    says: /^## ⚠️ Pass, \d+ warnings?:.*Not tested: the source of key password/s,
   },
 ])('a pull request that $change passes', { tags: ['nightly'] }, async ({ head, ofRun, says }) => {
   using _slot = await takeRunSlot('few');

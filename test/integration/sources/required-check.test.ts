@@ -1,7 +1,8 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { headlineOf } from '../../../src/change/opening.ts';
 import { openActionStep } from '../../support/action-step.ts';
 import { takeRunSlot } from '../../support/machine/run-slot.ts';
 import { openWorkspace, startTool } from '../../support/run-tool.ts';
@@ -64,12 +65,13 @@ async function expectSame(...[, base, head, exitCode, says]: Row) {
   const action = await step.startMain().ended;
   expect(action.exitCode, action.output).toBe(exitCode);
   expect(step.summary()).toMatch(exitCode === 0 ? /^## \S+ Pass/ : /^## ❌ Fail/);
-  expect(step.summary()).toContain(says);
   const args = ['run', 'plan.yaml', '--base', 'main', '--client', 'none', '--json'];
   const command = await startTool(laptop, args).result;
   expect(command.exitCode, command.stderr).toBe(exitCode);
   expect(command.stdout).toContain(says);
-  const { verdict, changed, upgradeVerdict } = JSON.parse(command.stdout);
+  const result = JSON.parse(command.stdout);
+  const { verdict, changed, upgradeVerdict } = result;
+  expect(step.summary().replaceAll('\\', '')).toContain(headlineOf(result));
   expect(step.outputs()).toMatchObject({
     verdict,
     changed: String(changed),
@@ -115,6 +117,31 @@ test.each<Row>([
     'the base fails these checks, so they cannot get worse',
   ],
 ])('%s', { tags: 'nightly' }, expectSame);
+
+test("the manual's parallel jobs for GitLab credit a repair", { tags: 'nightly' }, async () => {
+  using _slot = await takeRunSlot('few');
+  using workspace = openWorkspace();
+  const { dir } = workspace;
+  const locked = redis.replace('--dir', '--requirepass, walrus-tusk, $&');
+  writeFileSync(join(dir, 'redis-chaos.yaml'), plan);
+  writeFileSync(join(dir, 'all.yaml'), locked.replace('--dir', '--min-replicas-to-write, "1", $&'));
+  commitAsMain(dir);
+  writeFileSync(join(dir, 'all.yaml'), locked);
+  const user = ['-c', 'user.name=test', '-c', 'user.email=test@localhost'];
+  execFileSync('git', [...user, 'commit', '--all', '--message=Repair'], { cwd: dir });
+  const manual = readFileSync(join(root, 'docs/reference/base.md'), 'utf8');
+  const [part, decide] = manual.match(/(?<=- redis-k8s-chaos )run .*--part.*/g);
+  const tool = (line: string, index = 0) => {
+    const variables = { BASE: 'HEAD~', CI_NODE_INDEX: index, CI_NODE_TOTAL: 4 };
+    const filled = line.replaceAll('"', '').replaceAll(/\$(\w+)/g, (_, name) => variables[name]);
+    return startTool(workspace, filled.split(' ')).result;
+  };
+  for (const index of [1, 2, 3, 4]) expect((await tool(part, index)).exitCode).toBe(0);
+  const { stdout, stderr, exitCode } = await tool(decide);
+  expect(stdout, stderr).toContain('it cures a defect of the base');
+  expect([exitCode, stderr.includes('): testing ')]).toEqual([0, false]);
+  expect(spawnSync('grep', ['-rl', 'walrus-tusk', 'parts'], { cwd: dir }).status).toBe(1);
+});
 
 test("the guide's rehearsal of a move keeps every write", async () => {
   using _slot = await takeRunSlot('few');

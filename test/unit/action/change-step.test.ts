@@ -331,3 +331,19 @@ test.each([
   expect([step.outcome, step.faults]).toEqual(['success', faults]);
   if (faults.length > 0) expect(step.runs[1].setup.manifests).toContain(base);
 });
+
+test.each([
+  ['Redis', related, [1, 2, 3, 4].map((index) => ({ index, count: 4 }))],
+  ['another file', unrelated, ''],
+])(
+  'counting the runs for a change to %s makes none, and gives no verdict',
+  async (_, changes, parts) => {
+    const step = await pullRequest(shop, changes, { inputs: { 'count-parts': 'true' } });
+    expect(step).toMatchObject({ outcome: 'success', faults: [], summary: '' });
+    expect(step.outputs).toMatchObject({
+      verdict: '',
+      parts: parts && JSON.stringify(parts),
+      'base-commit': expect.stringMatching(/^[\da-f]{40}$/),
+    });
+  },
+);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { differencesOf } from '../../../src/change/compare/differences.ts';
+import { differenceTexts } from '../../../src/change/result-text.ts';
 
 function source(line) {
   const data = { 'start.sh': `set -e\n${line}\n` };
@@ -67,4 +68,14 @@ test('a passphrase that starts like a directive is hidden as a whole', async () 
     objects: [{ kind: 'Secret', metadata: { name: 'kv' }, stringData: { password } }],
   }));
   expect(await differencesOf(base, head, [[], []])).toMatchObject([{ after: '******' }]);
+});
+
+test('a script is one row with its count of lines, beside the settings that change', async () => {
+  const [base, head] = ['maxmemory 1gb\ntrue\nsleep 1', 'maxmemory 2gb\ntrue\nsleep 2\nexit 1'].map(
+    source,
+  );
+  expect(differenceTexts(await differencesOf(base, head, [[], []]))).toEqual([
+    expect.stringContaining('maxmemory 1gb → maxmemory 2gb'),
+    expect.stringMatching(/^data.start.sh: 2 lines changed, at /),
+  ]);
 });

@@ -86,6 +86,23 @@ test.each([0, 1])('what fault %i takes from the time before it is no outage', (p
   expect(longestSurvivingGap).toMatchObject({ ms: healthy.operations.longestOutageMs, lost: 0 });
 });
 
+test('a rollback is charged with the writes that it took from the time of an earlier fault', () => {
+  const { run } = joinEvidence(evidenceOf(storedRun('cluster')));
+  const { endUs } = run.history;
+  const before = (us) =>
+    [...endUs.keys()].filter((at) => isAcknowledged(run.history, at) && endUs[at] < us);
+  const [first, second] = run.faults;
+  const lostIn = (lost, ...rollbacks) =>
+    survivingGaps(run, healthy.faults, lost, new Set(rollbacks))
+      .records.slice(0, 2)
+      .map(({ impact }) => impact.lostWrites);
+  const [early, all] = [first, second].map(({ beginUs }) => before(beginUs));
+  expect(lostIn(all, second)).toEqual([0, all.length]);
+  // Later writes survived, so the second fault did not take these.
+  expect(lostIn(early, second)).toEqual([early.length, 0]);
+  expect(lostIn(null)).toEqual([null, null]);
+});
+
 test('an outage that lasts to the end of the load is "at least"', () => {
   const stored = storedRun('standalone');
   const stoppedUs = (stored.report.faults[0]?.timeline.stoppedMs ?? 0) * 1000;
