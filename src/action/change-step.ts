@@ -6,13 +6,8 @@ import { commitOf, requireBase } from '../change/base/base-checkout.ts';
 import { checkChange, checkPart } from '../change/check-change.ts';
 import { headlineOf } from '../change/opening.ts';
 import type { ChangeResult, UnblockingAdvice } from '../change/result.ts';
-import {
-  changeLines,
-  changeMarkdown,
-  partLines,
-  shownVerdict,
-  waysMarkdown,
-} from '../change/result-text.ts';
+import { changeMarkdown, waysMarkdown } from '../change/result-markdown.ts';
+import { changeLines, partLines, shownVerdict } from '../change/result-text.ts';
 import { isComparison } from '../lint/catalogue.ts';
 import type { Plan } from '../model/plan.ts';
 import { allowingPrograms } from '../model/release-file.ts';

@@ -147,15 +147,12 @@ function figuresText(impacts: readonly NonNullable<StepResult['impact']>[]): str
       : losses.length < impacts.length
         ? 'losses not counted'
         : 'none lost';
-  const ends = (how: string) => impacts.some(({ ending }) => ending === how);
   const outage = range(
     impacts.map(({ outageMs }) => outageMs),
     formatMs,
   );
-  const until = ends('never')
-    ? ', and still down'
-    : ends('by-release')
-      ? ', until the test ended the fault'
-      : '';
-  return `${lost}, ${outage} without writes${until}`;
+  const holds = impacts.flatMap(({ heldMs }) => heldMs ?? []);
+  const held = holds.length > 0 ? `, ${range(holds, formatMs)} of it imposed by the test` : '';
+  const end = impacts.some(({ isOngoing }) => isOngoing) ? ', and still down' : held;
+  return `${lost}, ${outage} without writes${end}`;
 }

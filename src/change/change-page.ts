@@ -19,9 +19,9 @@ import { openReportFolder } from '../stored/report-folder.ts';
 import { stepTable } from './before-after.ts';
 import { caveatOf, headlineOf } from './opening.ts';
 import type { ChangeResult, Difference } from './result.ts';
+import { changeMarkdown } from './result-markdown.ts';
 import {
   badgeOf,
-  changeMarkdown,
   distinctDifferences,
   figuresOf,
   hasReservation,

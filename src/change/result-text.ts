@@ -1,4 +1,4 @@
-/** The check's result for people: the verdict, what changed, the way through, and why. */
+/** The parts of the check's result that all its forms show, and the form for a terminal. */
 
 import { isOfRelease } from '../lint/catalogue.ts';
 import { regressionRule } from '../lint/rules/upgrade.ts';
@@ -6,32 +6,24 @@ import { totalLines } from '../lint/text.ts';
 import { manualLink } from '../model/text/manual-link.ts';
 import type { Fix } from '../model/verdict/fix.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
-import { answers, answersMarkdown, answerText } from '../report/answers/answers.ts';
+import { answers, answerText } from '../report/answers/answers.ts';
 import { lossOfPass } from '../report/answers/losses.ts';
-import { briefFile, briefPurpose, hasBrief } from '../report/brief.ts';
-import { causesOf } from '../report/causes.ts';
-import { caveatsOfRuns, firstFailure } from '../report/comment.ts';
-import { escapedCell as cell, folded, joinBlocks } from '../report/markdown.ts';
+import { briefFile, hasBrief } from '../report/brief.ts';
 import { caveats } from '../report/result-text.ts';
-import { evidenceBlocks } from '../report/summary-markdown.ts';
-import { markdownTable, terminalTable } from '../report/tables/tables.ts';
+import { terminalTable } from '../report/tables/tables.ts';
 import { assumptionLines } from '../report/text/assumptions.ts';
 import { shortCauseLines } from '../report/text/cause-lines.ts';
-import { placeText, snippetMarkdown, withFixes } from '../report/text/fix-text.ts';
+import { placeText } from '../report/text/fix-text.ts';
 import { plural } from '../report/text/plural.ts';
 import { type Line, labelled, verdictTones } from '../report/text/terminal-lines.ts';
 import { warningLink } from '../report/text/warning-text.ts';
-import { capitalised, lossMark, markedTitle } from '../report/verdict-marks.ts';
 import { stepTable } from './before-after.ts';
 import type { PartResult } from './make-runs.ts';
-import { caveatOf, firstWords, headlineOf } from './opening.ts';
-import type { ChangeResult, ChangeRun, Difference, UnblockingAdvice } from './result.ts';
+import { caveatOf, headlineOf } from './opening.ts';
+import type { ChangeResult, ChangeRun, Difference } from './result.ts';
 
 const maxFields = 8;
 const maxObjects = 4;
-/** What a reviewer reads of a comment beside its table, with room for the titles of its folds. */
-const maxOpenWords = 170;
-const maxFoldedWords = 1450;
 export const stageNames = {
   'fresh-install': 'Fresh install',
   upgrade: 'Upgrade from the base',
@@ -40,7 +32,7 @@ export const stageNames = {
 };
 
 /** A finding of lint or of the routes, a run's warning, or a note, which has no link. */
-interface Item {
+export interface Item {
   readonly id: string;
   readonly link?: string;
   readonly message: string;
@@ -62,7 +54,7 @@ export function isUnchecked(result: ChangeResult): boolean {
 }
 
 /** `, 2 warnings` for a pass that has them. */
-function warningCount(result: ChangeResult): string {
+export function warningCount(result: ChangeResult): string {
   const { length } = itemsOf(result).warnings;
   return result.blocks || length === 0 ? '' : `, ${plural(length, 'warning')}`;
 }
@@ -178,162 +170,12 @@ export function figuresOf({ report }: ChangeRun) {
     .filter(({ topic }) => topic !== 'assumed');
 }
 
-function briefPath({ report, reportDir }: ChangeRun): readonly string[] {
+export function briefPath({ report, reportDir }: ChangeRun): readonly string[] {
   return hasBrief(report) ? [`${reportDir}/${briefFile}`] : [];
 }
 
-function idsOf(items: readonly Item[]): string {
+export function idsOf(items: readonly Item[]): string {
   return [...new Set(items.map(({ id }) => id))].join(', ');
-}
-
-function itemMarkdown({ id, link, message, fix, group }: Item): string {
-  if (!link) return `- ${group === 'warnings' ? '⚠️ ' : ''}**${capitalised(id)}:** ${cell(message)}`;
-  const where = fix?.place ? ` At ${cell(placeText(fix.place))}.` : '';
-  return [
-    `- [\`${id}\`](${link}): ${cell(message)}`,
-    ...(fix ? [`  - **Fix:** ${cell(fix.summary)}.${where}`] : []),
-    ...(fix?.snippet ? snippetMarkdown(fix.snippet).map((line) => `    ${line}`) : []),
-    // A text that is too long is cut between two blocks.
-    '',
-  ].join('\n');
-}
-
-function section(title: string, lines: readonly string[]): string {
-  return lines.length === 0 ? '' : [`### ${title}`, '', ...lines].join('\n').trimEnd();
-}
-
-export function waysMarkdown(ways: readonly UnblockingAdvice[]): string {
-  return section(
-    'How to proceed',
-    ways.flatMap(({ text, snippet }) => [
-      cell(text),
-      ...(snippet ? ['', ...snippetMarkdown(snippet)] : []),
-      '',
-    ]),
-  );
-}
-
-const wordsIn = (text: string): number => text.match(/\S+/g)?.length ?? 0;
-
-/** Folds each section that does not fit into the words that those before it have left. */
-function foldedBeyond(words: number, sections: readonly string[]): readonly string[] {
-  let left = words;
-  return sections.map((text) => {
-    if (wordsIn(text) > left && text !== '') {
-      const title = /^#+ (.*)\n+/.exec(text);
-      return folded(title?.[1] ?? 'More', [text.slice(title?.[0].length ?? 0)]);
-    }
-    left -= wordsIn(text);
-    return text;
-  });
-}
-
-/** Leaves out each fold that does not fit. A snippet is whole or absent. */
-function withinFoldedWords(blocks: readonly string[]): readonly string[] {
-  let left = maxFoldedWords;
-  const kept = blocks.filter((text) => {
-    const words = text.startsWith('<details>') ? wordsIn(text) : 0;
-    if (words > left) return false;
-    left -= words;
-    return true;
-  });
-  return [...kept, 'The report has the rest: open its index.html.'];
-}
-
-/** The first cause of a block with its fix, in a few words. */
-function shortCause(result: ChangeResult): string {
-  const [cause] = [
-    ...itemsOf(result).blocking.map(({ message, fix }) => ({ text: message, fix })),
-    ...result.runs
-      .filter(({ report }) => result.blocks && report.verdict !== 'pass')
-      .flatMap(({ report }) => withFixes(causesOf(report)).filter(({ expected }) => !expected))
-      .toSorted((a, b) => Number(!a.fix) - Number(!b.fix)),
-  ];
-  if (!cause) return '';
-  const { summary, place } = cause.fix ?? {};
-  const where = place ? ` At ${cell(placeText(place))}.` : '';
-  return [
-    `- **Cause:** ${cell(firstWords(cause.text, 40))}`,
-    ...(summary ? [`- **Fix:** ${cell(firstWords(summary, 35))}.${where}`] : []),
-    ...differenceTexts(result.differences, 1)
-      .slice(0, 1)
-      .map((text) => `- **Changed:** ${cell(text)}`),
-  ].join('\n');
-}
-
-function tableMarkdown({ steps }: ChangeResult): string {
-  const table = stepTable(steps);
-  if (!table) return '';
-  const rows = table.rows.map((row) => row.map((text) => cell(text).replace(/^fails/, '❌ fails')));
-  return joinBlocks([markdownTable(table.heads, rows).join('\n'), table.note]);
-}
-
-/** @param baseline the comparison with one, as Markdown */
-export function changeMarkdown(
-  given: ChangeResult,
-  form: 'summary' | 'comment',
-  baseline = '',
-): string {
-  const result = form === 'comment' ? withoutInputs(given) : given;
-  const { runs, lint } = result;
-  const { blocking, warnings, notices, ofBase } = itemsOf(result);
-  const verdict = shownVerdict(result);
-  const judged =
-    verdict === 'pass' && hasReservation(result) ? `${lossMark} Pass` : markedTitle(verdict);
-  const title = isUnchecked(result) ? `${lossMark} Not checked` : judged;
-  const bullets = (texts: readonly string[]) => texts.map((text) => `- ${cell(text)}`);
-  const details = runs.map(({ report }) => evidenceBlocks(report));
-  const opening = [
-    `## ${title}${warningCount(result)}: ${cell(headlineOf(result))}`,
-    cell(caveatOf(result)),
-  ];
-  const advice = [
-    bullets(assumptionLines(result.assumes)).join('\n'),
-    shortCause(result),
-    waysMarkdown(result.waysThrough),
-  ];
-  const top = [...opening, tableMarkdown(result), ...advice];
-  const sections = [
-    section('What changed', bullets(differenceTexts(result.differences))),
-    section('Why', blocking.map(itemMarkdown)),
-    ...runs.map((run) =>
-      joinBlocks([
-        firstFailure(run.report, 'Why'),
-        ...briefPath(run).map((path) => `${cell(path)} ${briefPurpose}`),
-      ]),
-    ),
-    baseline,
-    section('Warnings', warnings.filter(({ link }) => !link).map(itemMarkdown)),
-    section(
-      'Warnings of lint and of the runs',
-      warnings.filter(({ link }) => link).map(itemMarkdown),
-    ),
-  ];
-  const notes = [...notices.map(itemMarkdown), ...caveatsOfRuns(runs.map(({ report }) => report))];
-  const alsoInBase = ofBase.map(itemMarkdown);
-  if (form === 'comment') {
-    // A block has said its cause already, and its waiver must be the last thing to read.
-    const words = result.blocks ? 0 : maxOpenWords - wordsIn([...opening, ...advice].join(' '));
-    const rest = [
-      ...foldedBeyond(words, sections),
-      folded('Notes', notes),
-      folded('Also in the base', alsoInBase),
-    ];
-    return `${joinBlocks([...top, ...(runs.length > 0 ? withinFoldedWords(rest) : rest)])}\n`;
-  }
-  const blocks = [
-    ...top,
-    ...sections,
-    ...runs.map((run) => section(stageNames[run.stage], [answersMarkdown(figuresOf(run))])),
-    section('Notes', notes),
-    folded(`Also in the base: ${idsOf(ofBase)}`, alsoInBase),
-    folded('What lint read', lint && result.changed ? bullets(totalLines(lint)) : []),
-    ...runs.map(({ stage }, at) => {
-      const own = details[at]?.filter((block) => !details[at - 1]?.includes(block)) ?? [];
-      return folded(`${stageNames[stage]}: details`, [joinBlocks(own)]);
-    }),
-  ];
-  return `${joinBlocks(blocks)}\n`;
 }
 
 /** @param verbose also prints the warnings that the base has too */

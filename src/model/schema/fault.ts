@@ -180,12 +180,8 @@ export const fault = object('One victim of one fault', {
     object('What this fault cost the load; left out without load', {
       lostWrites: orNull(count('Acknowledged writes that it lost, number; null: not known')),
       outageMs: number('Its longest gap between surviving writes to a key, ms'),
-      ending: optional(
-        oneOf(
-          ['never', 'by-release'],
-          'The gap lasted to the end of the load, or until the run ended the fault',
-        ),
-      ),
+      heldMs: optional(number('The part of that gap in which the run kept the fault in force, ms')),
+      isOngoing: optional(flag('The gap lasted to the end of the load')),
     }),
   ),
   dose: optional(

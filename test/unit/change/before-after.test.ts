@@ -31,7 +31,8 @@ test('a repair has the figures of both sides, each of one run', () => {
 test.each([
   ['runs that differ', [run('change', lossy, ['no-ghosts']), run('change', clean)], 'fails in 1 of 2 runs: a Sentinel kept stale entries; 0 to 212 writes lost, 4.1s to 31.0s without writes (2 runs)'],
   ['losses that are not known', [run('change', { ...clean, lostWrites: null })], 'losses not counted, 4.1s without writes'],
-  ['an outage without an end', [run('change', { ...clean, ending: 'never' })], 'none lost, 4.1s without writes, and still down'],
+  ['an outage without an end', [run('change', { ...clean, isOngoing: true })], 'none lost, 4.1s without writes, and still down'],
+  ['a hold', [run('change', { ...clean, heldMs: 3000 })], 'none lost, 4.1s without writes, 3.0s of it imposed by the test'],
   ['a handover', [run('change', clean, [], { handover: true })], 'handed over; none lost, 4.1s without writes'],
 ])('%s', (_, runs, cell) => {
   expect(tableOf(...runs).rows).toEqual([['master deleted', 'not run', cell]]);

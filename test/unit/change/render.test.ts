@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
 import * as api from '../../../src/api.ts';
 import { readChange } from '../../../src/change/compare/read-change.ts';
-import { changeMarkdown } from '../../../src/change/result-text.ts';
+import { changeMarkdown } from '../../../src/change/result-markdown.ts';
 import { lintText } from '../../../src/lint/text.ts';
 import { allowingPrograms } from '../../../src/model/release-file.ts';
 import { formatPlan } from '../../../src/plan/format.ts';

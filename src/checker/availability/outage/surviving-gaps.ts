@@ -78,8 +78,7 @@ export function survivingGaps(
     records: records.map((record) => {
       const gap = byFault.get(record.id);
       const survivingGap = gap && describeGap(run, surviving, gap);
-      const isHeld = gap && heldMsOf(run, records, gap) !== null;
-      const ending = survivingGap?.ended === false ? 'never' : isHeld && 'by-release';
+      const heldMs = survivingGap?.ended && gap ? heldMsOf(run, records, gap) : null;
       const lostWrites = lossesKnown ? losers.filter((id) => id === record.id).length : null;
       const outageMs = outages.get(record.id) ?? null;
       return {
@@ -87,7 +86,12 @@ export function survivingGaps(
         ...(outageMs !== null && { outageMs }),
         ...(survivingGap?.lost && { survivingGap }),
         ...(survivingGap && {
-          impact: { lostWrites, outageMs: survivingGap.ms, ...(ending && { ending }) },
+          impact: {
+            lostWrites,
+            outageMs: survivingGap.ms,
+            ...(heldMs !== null && { heldMs }),
+            ...(!survivingGap.ended && { isOngoing: true }),
+          },
         }),
       };
     }),
