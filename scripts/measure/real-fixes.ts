@@ -4,6 +4,7 @@
  * the `--keep` folder. A fix is the base, and its parent is the change. `--clones` has a clone of each
  * publisher's repository. `--again` makes no run, and judges the kept reports with this checkout.
  * `--held-out` takes the held-out harmless commits in place of the others, and counts their outcomes.
+ * `--forwards` takes each fix as the change, in a check that is spread over N jobs at a time.
  */
 import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,6 +18,7 @@ import { badgeOf } from '../../src/change/result-text.ts';
 import { isFailure } from '../../src/model/verdict/finding.ts';
 import type { Runner } from '../../src/run/jobs/runner.ts';
 import { judgeAgain } from '../../src/stored/judge-stored.ts';
+import { checkInJobs } from './spread-check.ts';
 
 interface Commit {
   readonly commit: string;
@@ -85,12 +87,12 @@ function checkOut(clones: string, one: Commit, revision: string, dir: string): v
   writeFileSync(join(dir, 'values.yaml'), stringify(one.values));
 }
 
-function prepare(clones: string, one: Commit, dir: string, cli: string): void {
+function prepare(clones: string, one: Commit, dir: string, cli: string, isReverted: boolean): void {
   const [base, change] = [join(dir, 'base'), join(dir, 'change')];
   const parent = `${one.commit}^`;
   rmSync(dir, { recursive: true, force: true });
-  checkOut(clones, one, one.defect ? one.commit : parent, base);
-  checkOut(clones, one, one.defect ? parent : one.commit, change);
+  checkOut(clones, one, isReverted ? one.commit : parent, base);
+  checkOut(clones, one, isReverted ? parent : one.commit, change);
   const { path } = sourceOf(one);
   const setup = one.manifests
     ? ['--manifests', path]
@@ -256,6 +258,7 @@ export async function measureRealFixes(args: string[]): Promise<number> {
       jobs: { type: 'string', default: '1' },
       again: { type: 'boolean', default: false },
       'held-out': { type: 'boolean', default: false },
+      forwards: { type: 'boolean', default: false },
       cli: { type: 'string', default: ownCli },
     },
   });
@@ -274,11 +277,20 @@ export async function measureRealFixes(args: string[]): Promise<number> {
   const queue = all.filter(
     ({ commit }) => positionals.length === 0 || positionals.includes(commit),
   );
+  if (values.forwards) {
+    for (const one of queue) {
+      const dir = join(keep, `${one.commit}-forwards`);
+      prepare(resolve(values.clones ?? ''), one, dir, cli, false);
+      const words = [cli, 'run', planPath, '--base', '../base', ...given];
+      console.log(`${one.commit}: ${await checkInJobs(dir, words, Number(values.jobs))}`);
+    }
+    return 0;
+  }
   const work = async (): Promise<void> => {
     for (let one = queue.shift(); one; one = queue.shift()) {
       const dir = join(keep, one.commit);
       if (!values.again) {
-        prepare(resolve(values.clones ?? ''), one, dir, cli);
+        prepare(resolve(values.clones ?? ''), one, dir, cli, one.defect !== undefined);
         await checkPastLint(one, dir, cli, flags);
       } else if (existsSync(join(dir, 'change/report/report.json'))) await checkAgain(dir);
     }
