@@ -102,7 +102,7 @@ export function stepTable(steps: readonly ComparedStep[]): StepTable | null {
     rows: steps.map(({ title, base, change }) => [title, cellText(base), cellText(change)]),
     note: [
       isRepeated ? 'A cell without a count is from one run.' : 'Each cell is from one run.',
-      ...(isRestarted ? ["The base's rolling update changes nothing."] : []),
+      ...(isRestarted ? ['In the base, the rolling update only restarts the pods.'] : []),
     ].join(' '),
   };
 }

@@ -90,7 +90,7 @@ export function caveatOf(result: ChangeResult): string {
       ({ report }) => result.blocks && report.verdict === 'fail' && stalledHostText(report),
     ),
   ]
-    .flatMap((text) => (text ? `${capitalised(text)}.` : []))
+    .flatMap((text) => (text ? capitalised(text).replace(/[^…]$/, '$&.') : []))
     .join(' ');
 }
 
