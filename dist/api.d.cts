@@ -47,7 +47,7 @@ export type ChangeResult = {
   /** Whether the check fails. `fail-on` can block a change whose verdict is a pass. */
   readonly blocks: boolean;
   readonly reason: string;
-  /** Null if the sides were not compared, or the check ended without an answer. */
+  /** Null if the base did not run, or the check ended without an answer. */
   readonly comparison: "better" | "not-shown" | "same" | "worse" | null;
   /** What the runs of either side failed. */
   readonly failures: ReadonlyArray<{
@@ -70,6 +70,40 @@ export type ChangeResult = {
     readonly fault?: "all-delete" | "all-delete-with-claims" | "all-reboot" | "all-sentinels-delete" | "blackhole" | "bus-partition" | "busy-script" | "container-restart" | "delay" | "delete-with-claim" | "disk-full" | "disk-stall" | "dns" | "failover" | "image-upgrade" | "late-master" | "long-outage" | "loss" | "master-delete" | "maxmemory" | "node-drain" | "node-stop" | "none" | "noop" | "operator-away" | "partition" | "partition-reset" | "pod-zero" | "power-loss" | "process-kill" | "process-pause" | "proxy-delete" | "replica-delete" | "reshard" | "reused-address" | "rolling-restart" | "scale" | "sentinel-delete" | "shard-delete" | "stall" | "start-without-dns" | "two-masters" | "upgrade" | "zone-outage" | undefined;
     /** The part of the application or the client library; null for Redis itself. */
     readonly subject: null | string;
+  }>;
+  /** What each side did in each step that ran. */
+  readonly steps: ReadonlyArray<{
+    /** As in `failures`. */
+    readonly step: string;
+    /** What happened, in plain words. */
+    readonly title: string;
+    /** One entry for each run that met the step. */
+    readonly base: ReadonlyArray<{
+      readonly failed: ReadonlyArray<CheckId>;
+      /** Whether a check stayed undecided. */
+      readonly isOpen: boolean;
+      readonly isHandover: boolean;
+      /** Left out without a fault under load. */
+      readonly impact?: undefined | {
+        readonly lostWrites: null | number;
+        readonly outageMs: number;
+        readonly heldMs?: number | undefined;
+        readonly isOngoing?: boolean | undefined;
+      };
+    }>;
+    readonly change: ReadonlyArray<{
+      readonly failed: ReadonlyArray<CheckId>;
+      /** Whether a check stayed undecided. */
+      readonly isOpen: boolean;
+      readonly isHandover: boolean;
+      /** Left out without a fault under load. */
+      readonly impact?: undefined | {
+        readonly lostWrites: null | number;
+        readonly outageMs: number;
+        readonly heldMs?: number | undefined;
+        readonly isOngoing?: boolean | undefined;
+      };
+    }>;
   }>;
   /** Lint's errors, and the kinds of a worse failover, that only the base has. */
   readonly curedFacts: ReadonlyArray<string>;
@@ -96,6 +130,8 @@ export type ChangeResult = {
       readonly template?: string | undefined;
       readonly value?: string | undefined;
     };
+    /** It is one line of a script, or of another text that is no setting. */
+    readonly isOfScript?: true | undefined;
   }>;
   /** Null when lint could not read the set-up. */
   readonly lint: null | {
@@ -819,6 +855,8 @@ export type ChangeResult = {
     readonly isOldDefect?: true | undefined;
     /** Whether a part of the change went untested. */
     readonly isGap?: true | undefined;
+    /** The stage that was skipped. */
+    readonly stage?: string | undefined;
     /** The text may quote an input with a secret, which a CI system masks in no file. */
     readonly quotesInput?: true | undefined;
   }>;
@@ -1011,6 +1049,8 @@ export type CureResult = {
       readonly template?: string | undefined;
       readonly value?: string | undefined;
     };
+    /** It is one line of a script, or of another text that is no setting. */
+    readonly isOfScript?: true | undefined;
   }>;
   readonly runs: ReadonlyArray<{
     /** `before`, `after`, `upgrade`, or the name of a control run. */
@@ -1590,6 +1630,12 @@ export type Report = {
       readonly ms: number;
       readonly lost: number;
       readonly ended: boolean;
+    };
+    readonly impact?: undefined | {
+      readonly lostWrites: null | number;
+      readonly outageMs: number;
+      readonly heldMs?: number | undefined;
+      readonly isOngoing?: boolean | undefined;
     };
     readonly dose?: undefined | {
       readonly durationMs: number;
