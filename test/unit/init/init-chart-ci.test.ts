@@ -81,7 +81,7 @@ describe.skipIf(helm === null)('with Helm', { timeout: 120_000 }, () => {
       'redis-small',
       'redis-test-standalone',
     ]);
-    expect(jobs.plan.strategy.matrix.include).toHaveLength(3);
+    expect(jobs['redis-chaos'].needs).toHaveLength(3);
     expect(`${plans[2]?.notes}`).not.toMatch(/for development|does not use/);
     expect(unplanned).toEqual([
       '--chart redis --values redis/ci/cluster-values.yaml  # renders no replica, Sentinel or cluster',

@@ -68,7 +68,7 @@ test.each([
     [`${folder}/a.yaml`]: store,
   });
   for (const path of [root, join(root, 'shared')]) execFileSync('git', ['init', '-q', path]);
-  const { steps } = (await written()).jobs['redis-chaos'];
+  const { steps } = (await written()).jobs.deploy;
   const [head, base, chaos] = [steps[0], steps.at(-3), steps.at(-2)];
   expect([head.with.submodules, base.with.submodules]).toEqual([submodules, submodules]);
   expect(chaos.with.base === base.with.path).toBe(submodules !== undefined);

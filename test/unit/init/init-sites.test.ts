@@ -123,7 +123,7 @@ releases:
   test('keeps its environment, and gets helmfile in the workflow and the commands', async () => {
     const { setup, jobs, output } = await repository(files).written('--helmfile-environment=live');
     expect(setup.helmfileEnvironment).toBe('live');
-    expect(jobs['redis-chaos'].steps.slice(2, 4)).toMatchObject([
+    expect(jobs.plan.steps.slice(2, 4)).toMatchObject([
       { run: expect.stringMatching(/sha256sum --check\ntar/) },
       { id: 'chaos' },
     ]);

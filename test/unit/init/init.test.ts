@@ -30,7 +30,7 @@ test('writes a plan and a workflow for the one folder with Redis', async () => {
   expect(found).toBe('manifests k8s/redis (StatefulSet store)');
   expect(setup).toEqual({ manifests: ['k8s/redis'], onlyRedis: true });
   expect(status).toBe('accepted');
-  expect(jobs[requiredCheck].steps[2]).toMatchObject({
+  expect(jobs.plan.steps[2]).toMatchObject({
     id: 'chaos',
     uses: `${toolRepository}@v${toolVersion}`,
     with: { plan: planPath },
@@ -134,7 +134,7 @@ test('lists several set-ups with their flags, and takes the one that is named', 
   expect(message).toContain('--chart chart');
   expect(await written('--chart', './chart/', '-f', 'prod.yaml', '--action', './')).toMatchObject({
     setup: { chart: 'chart', values: ['prod.yaml'] },
-    jobs: { [requiredCheck]: { steps: [{}, {}, { uses: './' }, {}] } },
+    jobs: { plan: { steps: [{}, {}, { uses: './' }] } },
   });
 });
 
@@ -206,7 +206,7 @@ test.each([
   const { setup, status, jobs } = await repository({ [`${name}/redis.yaml`]: redis }).written();
   expect(setup).toEqual({ manifests: [name], onlyRedis: true });
   expect(status).toBe('accepted');
-  expect(jobs[requiredCheck].steps[2].with.plan).toBe(planPath);
+  expect(jobs.plan.steps[2].with.plan).toBe(planPath);
 });
 
 test('a name is never read as a flag or as two paths', async () => {
@@ -238,10 +238,21 @@ test('--all writes a plan for each set-up, and one workflow that runs them', asy
   const { written, read, root } = repository(stages);
   const { plans, jobs } = await written('--all');
   expect(plans.map(({ path }) => parse(read(path)).setup.manifests)).toEqual([['prod'], ['dev']]);
-  expect(jobs.plan.strategy.matrix.include).toEqual(
-    plans.map(({ name, path }) => ({ name, plan: path })),
+  expect(jobs[requiredCheck].needs.map((id) => jobs[id].steps.at(-2).with.plan)).toEqual(
+    plans.map(({ path }) => path),
   );
   expect(existsSync(join(root, planPath))).toBe(false);
+});
+
+test.each([
+  [[], 6, true],
+  [['--single-job'], 1, false],
+])('init %j writes %d jobs, and names the cost of several', async (flags, count, namesCost) => {
+  const { jobs, output } = await repository({ 'k8s/redis.yaml': redis }).written(...flags);
+  expect([Object.keys(jobs).length, output.includes('four deployments')]).toEqual([
+    count,
+    namesCost,
+  ]);
 });
 
 test('--all writes nothing when one of its plans exists', async () => {

@@ -85,7 +85,7 @@ const tested: Readonly<Record<string, readonly [string, string]>> = {
     'test/e2e/act-check.test.ts',
     "'pull_request'",
   ],
-  'git init': ['test/support/tutorial.ts', "'git init'"],
+  'git init -b main': ['test/support/tutorial.ts', "'git init'"],
 };
 
 const cheap = new Set(['--help', '--version', 'help', 'schema', 'manifests', 'doctor', 'clean']);

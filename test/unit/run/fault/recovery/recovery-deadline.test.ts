@@ -131,11 +131,12 @@ describe('on a busy host', () => {
     [0.05, { recovered: false, endedAt: 62, red: ['fail'] }],
     [0.6, { recovered: true, red: [] }],
   ])(
-    'an observer that waits %d of its time says whether the set-up was delayed',
+    'beside our late loop, an observer that waits %d of its time says whether the set-up was delayed',
     async (runDelay, result) => {
       const withLooks = (one) =>
         one.kind === 'host' ? [{ atUs: one.atUs, kind: 'looks', looks: [], runDelay }, one] : one;
-      const events = (all) => busy.events(all).flatMap(withLooks);
+      const late = (one) => (one.runDelay === 0.6 ? { ...one, runDelay: 0, loopLagMs: 600 } : one);
+      const events = (all) => busy.events(all).map(late).flatMap(withLooks);
       expect(await recover({ events, view: linkDown((s) => s < 100) })).toMatchObject(result);
     },
   );
