@@ -231,7 +231,8 @@ export function openExecutor(place: Workplace): Executor {
       for (const wish of queue) {
         if (running.size >= jobs || running.has(wish.key) || !claimFolder(wish, used)) continue;
         // The command follows its first run in its own process. Runs beside that one need their own.
-        const isHere = jobs === 1 || wish.key === firstKey;
+        // So does a first run of the base, because the judgement must keep its working folder.
+        const isHere = jobs === 1 || (wish.key === firstKey && wish.head.cwd === undefined);
         const own = isHere ? { launch: place.launchOf(wish.head) } : {};
         const watching = isHere && jobs > 1 ? { onFirstFault } : {};
         const wake = () => news.resolve();

@@ -70,7 +70,7 @@ async function check(
     events = {},
     request: more = {},
     signal = new AbortController().signal,
-    onRun = (_name) => {},
+    onRun = (_name, _watchers) => {},
     reachesFault = true,
   } = {},
 ) {
@@ -84,7 +84,7 @@ async function check(
     const { plan } = order;
     const [name, kind] = [basename(plan.reportDir), kindOf(order)];
     places.push([basename(order.cwd ?? process.cwd()), relative(work, plan.reportDir)]);
-    onRun(name);
+    onRun(name, watchers);
     kinds.push(kind);
     plans.push(plan);
     const folder = openReportFolder(plan.reportDir);
@@ -738,6 +738,15 @@ describe('a check that is spread over jobs', () => {
     const repeats = await matrix(failing, 'second');
     expect(repeats).toEqual(expect.arrayContaining(['fresh-install-2', 'base-2', 'base-3']));
     expect(await job({}, null)).toMatchObject({ blocks: true, comparison: 'worse', kinds: [] });
+  });
+
+  test("makes a missing run of the base outside the command's process, whose folder must stay", async () => {
+    for (const name of ['first', 'second']) await matrix(failing, name);
+    rmSync(globSync('../parts/*/base')[0], { recursive: true });
+    const inProcess = {};
+    const onRun = (name, { launch }) => Object.assign(inProcess, { [name]: launch !== undefined });
+    expect((await job({}, null, { jobs: 4, onRun })).blocks).toBe(true);
+    expect(inProcess.base).toBe(false);
   });
 
   test('credits a repair, which one job alone does not compare', async () => {
