@@ -37,7 +37,6 @@ function inEveryStop(
   kind: Regression['kind'],
   isBad: (stop: Stop) => boolean | null,
   what: (stops: readonly Stop[]) => string,
-  more: Pick<Regression, 'needsRepeats'> = {},
 ): Comparer {
   return (base, head, differences) => {
     const [before = [], after = []] = [base, head].map(({ facts }) =>
@@ -59,7 +58,7 @@ function inEveryStop(
       : "; the change edits no command, hook, script, image or grace period of the servers' pods";
     const message = `${what(head.facts.stops)} in ${bad} of ${after.length} deletions of the master, against 0 of ${before.length} in the base${edited}`;
     const isSure = isEdited && bad === after.length;
-    return [{ kind, message, isSure, ...more, ...(place && { place }) }];
+    return [{ kind, message, isSure, ...(place && { place }) }];
   };
 }
 
@@ -75,12 +74,21 @@ export const graceUsedUp = inEveryStop(
   (stops) => `${stops.flatMap(({ overGrace }) => overGrace ?? [])[0]} uses up its grace period`,
 );
 
-export const hookFails = inEveryStop(
+const hookFailures = inEveryStop(
   'hook-fails',
   ({ hasFailedHook }) => hasFailedHook,
   () => 'a preStop hook fails',
-  { needsRepeats: true },
 );
+
+/** A hook whose master hands over has done its job, whatever its exit code. */
+export function hookFails(...[base, head, differences]: Sides): readonly Regression[] {
+  const hasHandover = head.facts.stops.some(({ isHandover }) => isHandover);
+  return hookFailures(base, head, differences).map((one) => ({
+    ...one,
+    isSure: one.isSure && !hasHandover,
+    needsRepeats: true,
+  }));
+}
 
 const stopFields = ['command', 'args', 'lifecycle', 'image', 'terminationGracePeriodSeconds'];
 

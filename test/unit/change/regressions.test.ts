@@ -133,7 +133,7 @@ test('measured seconds decide nothing', () => {
 describe.each([
   ['handover-gone', noHandover],
   ['grace-used-up', slow],
-  ['hook-fails', { ...good, hasFailedHook: true }],
+  ['hook-fails', { ...good, isHandover: null, hasFailedHook: true }],
 ])('%s', (kind, bad) => {
   const edited = { parts: hook('false') };
 
@@ -154,6 +154,11 @@ describe.each([
   test.each([[[]], [[bad]], [[good, bad]]])('needs good deletions in the base, not %j', (stops) => {
     expect(found({ stops }, { stops: [bad], ...edited })).toEqual([]);
   });
+});
+
+test('a hook that fails after its master has handed over only warns', () => {
+  const stops = [{ ...good, hasFailedHook: true }];
+  expect(found({}, { stops, parts: hook('false') })).toEqual(['hook-fails?']);
 });
 
 test.each([
