@@ -36,7 +36,7 @@ inputs:
     required: false
     default: 'false'
   fault:
-    description: 'the fault to inject under load: master-delete, replica-delete, proxy-delete, sentinel-delete, all-sentinels-delete, long-outage, shard-delete, all-delete, late-master, reused-address, all-delete-with-claims, pod-zero, start-without-dns, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, container-restart, process-pause, stall, blackhole, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, all-reboot, loss, dns, delay, maxmemory, busy-script, disk-full, disk-stall, power-loss, reshard, failover, scale, operator-away, noop, none (default: master-delete)'
+    description: 'the fault to inject under load, in place of the default deletions and crash: master-delete, replica-delete, proxy-delete, sentinel-delete, all-sentinels-delete, long-outage, shard-delete, all-delete, late-master, reused-address, all-delete-with-claims, pod-zero, start-without-dns, two-masters, delete-with-claim, rolling-restart, image-upgrade, upgrade, process-kill, container-restart, process-pause, stall, blackhole, partition, partition-reset, bus-partition, node-stop, node-drain, zone-outage, all-reboot, loss, dns, delay, maxmemory, busy-script, disk-full, disk-stall, power-loss, reshard, failover, scale, operator-away, noop, none (default: master-delete, then a crash)'
     required: false
   provider:
     description: 'the Kubernetes to run on (auto: embedded if this machine can run it, otherwise kind): auto, embedded, kind, kubeconfig (default: kind)'

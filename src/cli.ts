@@ -11,7 +11,7 @@ import { flushOutput, printError, verbatim, withOutlet } from './platform/outlet
 import { healWhenUnexpected, outliveOutput } from './platform/unexpected.ts';
 import { agentArgument } from './provider/embedded/agent-command.ts';
 import { filterOf } from './redact/filter.ts';
-import { jobArgument } from './run/jobs/job-command.ts';
+import { jobArgument } from './trials/jobs/job-command.ts';
 
 const abort = new AbortController();
 

@@ -16,8 +16,8 @@ import { checkAgainstRef } from '../../src/change/against-ref.ts';
 import type { ChangeResult } from '../../src/change/result.ts';
 import { badgeOf } from '../../src/change/result-text.ts';
 import { isFailure } from '../../src/model/verdict/finding.ts';
-import type { Runner } from '../../src/run/jobs/runner.ts';
 import { judgeAgain } from '../../src/stored/judge-stored.ts';
+import type { Runner } from '../../src/trials/jobs/runner.ts';
 import { checkInJobs } from './spread-check.ts';
 
 interface Commit {

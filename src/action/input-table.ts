@@ -37,7 +37,7 @@ const rewordings: Readonly<Record<string, string>> = {
   manifests: 'the manifests to test: a file, a folder, a glob or a kustomization (repeatable)',
   values: 'a values file for the chart (repeatable)',
   'outage-budget': 'longest time without an acknowledged write that still passes',
-  fault: 'the fault to inject under load',
+  fault: 'the fault to inject under load, in place of the default deletions and crash',
   loss: 'which acknowledged writes may be lost (window: those that Redis may lose by design in the fault; strict: none; any: all, as in a cache)',
   images: 'replace an image of the manifests, on the left, with another (repeatable)',
   form: 'who joins the servers into a Redis Cluster (tool: this Action; self: your manifests)',

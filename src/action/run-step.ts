@@ -1,3 +1,4 @@
+/** The Action's step for a run or a suite. */
 import { join, resolve } from 'node:path';
 import * as core from '@actions/core';
 import * as patchLint from '../lint/proposals.ts';

@@ -3,7 +3,7 @@ import type { Plan } from '../model/plan.ts';
 import type { SuiteReport } from '../model/suite.ts';
 import { isDeciding } from '../report/suite/suite.ts';
 import { suiteLines, suiteText } from '../report/suite/suite-table.ts';
-import { runSuite } from '../run/suite/suite.ts';
+import { runSuite } from '../trials/suite/suite.ts';
 import { annotate, annotationsOf } from './annotations.ts';
 import { commentReport } from './comment.ts';
 import { subjectPlacesIn } from './manifest-place.ts';

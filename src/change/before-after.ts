@@ -146,13 +146,14 @@ function figuresText(impacts: readonly NonNullable<StepResult['impact']>[]): str
       ? `${range(losses, amount)} ${most === 1 ? 'write' : 'writes'} lost`
       : losses.length < impacts.length
         ? 'losses not counted'
-        : 'none lost';
+        : 'no write lost';
   const outage = range(
     impacts.map(({ outageMs }) => outageMs),
     formatMs,
   );
   const holds = impacts.flatMap(({ heldMs }) => heldMs ?? []);
-  const held = holds.length > 0 ? `, ${range(holds, formatMs)} of it imposed by the test` : '';
+  const held =
+    holds.length > 0 ? `, ${range(holds, formatMs)} of it while the test held the fault` : '';
   const end = impacts.some(({ isOngoing }) => isOngoing) ? ', and still down' : held;
   return `${lost}, ${outage} without writes${end}`;
 }

@@ -3,8 +3,8 @@
 import { UsageError } from '../model/errors.ts';
 import { hasUpgrade, type Plan } from '../model/plan.ts';
 import { firstFew } from '../model/text/quantity.ts';
-import { refuseSharedCluster } from '../run/jobs/capacity.ts';
 import { isSameFailure } from '../trials/failures.ts';
+import { refuseSharedCluster } from '../trials/jobs/capacity.ts';
 import type { RunsOptions } from '../trials/runs.ts';
 import { comparedSteps } from './before-after.ts';
 import type { Change } from './change.ts';

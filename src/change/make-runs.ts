@@ -1,8 +1,8 @@
 /** Has the runs of the required check made, and shows how far they are. */
 
 import { firstFew, quantity } from '../model/text/quantity.ts';
-import { hasHostPath } from '../run/jobs/capacity.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
+import { hasHostPath } from '../trials/jobs/capacity.ts';
 import type { Deployment, Planning } from '../trials/planner.ts';
 import { jobsFor, openRuns, type RunsOptions } from '../trials/runs.ts';
 import { secondRedis } from './compare/second-redis.ts';

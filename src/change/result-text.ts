@@ -6,7 +6,7 @@ import { totalLines } from '../lint/text.ts';
 import { manualLink } from '../model/text/manual-link.ts';
 import type { Fix } from '../model/verdict/fix.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
-import { answers, answerText } from '../report/answers/answers.ts';
+import { answers, answerText, inShort } from '../report/answers/answers.ts';
 import { lossOfPass } from '../report/answers/losses.ts';
 import { briefFile, hasBrief } from '../report/brief.ts';
 import { caveats } from '../report/result-text.ts';
@@ -259,7 +259,9 @@ function detailLines(result: ChangeResult, verbose: boolean): readonly Line[] {
     ),
     ...runs.flatMap((run) =>
       part(stageNames[run.stage], [
-        ...indented(figuresOf(run).map((one) => `${one.label}: ${answerText(one)}`)),
+        ...indented(
+          figuresOf(run).map((one) => `${one.label}: ${answerText(verbose ? one : inShort(one))}`),
+        ),
         `  report: ${run.reportDir}/report.html`,
         ...briefPath(run).map((path) => `  brief:  ${path}`),
       ]),

@@ -74,7 +74,7 @@ export function notesOnFailures(
     ...note(
       'old',
       'old defect',
-      (counts) => `the base fails these checks, so they cannot get worse: ${counts}`,
+      (counts) => `the base fails these checks too, so they do not block: ${counts}`,
       ofBase,
     ),
     ...note(

@@ -38,7 +38,7 @@ function reason(finding: Finding): string {
   const { id, verdict, observed, expectedRed, asPlanned, why, note } = finding;
   if (verdict === 'pass') return `${id}: ${note ?? observed}`;
   const mark = expectedRed
-    ? ` (expected: ${asPlanned ? 'the plan says so' : 'not claimed'})`
+    ? ` (expected: ${asPlanned ? 'the plan says so' : 'not required'})`
     : verdict === 'fail'
       ? ''
       : ' inconclusive';

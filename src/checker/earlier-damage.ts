@@ -4,7 +4,7 @@ import type { IndexedFault } from './run-index.ts';
 import type { Recovery } from './structure/convergence.ts';
 
 /**
- * A fault that the plan does not claim to survive may leave the set-up broken, and the run goes on
+ * A fault that the plan does not require Redis to survive may leave the set-up broken, and the run goes on
  * with the next one. What fails then for the same reason says nothing about that one, so it is
  * inconclusive. A contradiction stays a failure.
  */
@@ -35,7 +35,7 @@ export function withEarlierDamage(
       );
     });
     if (!damage) return finding;
-    const observed = `${finding.observed}; but the set-up had not recovered from ${damage.faultId}, which the plan does not claim to survive`;
+    const observed = `${finding.observed}; but the set-up had not recovered from ${damage.faultId}, which the plan does not require Redis to survive`;
     return { ...finding, verdict: 'inconclusive', doubt: 'ambiguous', observed };
   });
 }

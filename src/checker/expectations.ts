@@ -32,7 +32,7 @@ function isBesideElection(check: CheckId, fault: RecordedFault | FaultName): boo
 const ofRedisData: readonly CheckId[] = ['counter-continuity', 'linearizable', 'data-kept'];
 
 /**
- * Marks failures that the plan does not claim to survive: they are reported as expected and do not
+ * Marks failures that the plan does not require Redis to survive: they are reported as expected and do not
  * decide. The same holds for checks that such a breakdown made impossible. A claim excuses only
  * unavailability. A contradiction stays a failure, one that may come from lost storage stays
  * inconclusive, and so does anything that was not observed.

@@ -1,3 +1,4 @@
+/** The families of checks, each a function from the indexed evidence to findings. */
 import type { EventLines } from '../model/application/event-lines/event-lines.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import { assumedLoginFindings } from './applications/assumed-logins.ts';

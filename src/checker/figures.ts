@@ -11,7 +11,7 @@ import type { ApplicationEvidence } from './applications/judge-applications.ts';
 import { probeResults } from './applications/probes/probe-results.ts';
 import { workloadResults } from './applications/workloads/results.ts';
 import { withoutHold } from './availability/outage/allowance.ts';
-import { budgetOf } from './availability/outage/budget.ts';
+import { budgetOf, budgetParts } from './availability/outage/budget.ts';
 import { longestOutageMs, outageSpan, unaffectedKeys } from './availability/outage/longest-gaps.ts';
 import { ownHold } from './availability/outage/own-hold.ts';
 import { survivingGaps } from './availability/outage/surviving-gaps.ts';
@@ -79,11 +79,15 @@ export function outageBudget(
     (run.plan.assert.outageBudgetMs !== null || applies('outage-within-budget', fault)) &&
     (unaffectedKeys(run, fault)?.has(gap.key ?? '') ?? true);
   const ms = isBudgeted ? budgetOf(run, fault, victim.moments) : null;
+  const parts = Object.entries((isBudgeted && budgetParts(run, fault, victim.moments)) || {})
+    .map(([name, part]) => ({ name, ms: Math.round(part) }))
+    .filter((part) => part.ms > 0);
   const hold = ownHold(run, fault);
   const counted = withoutHold({ fromUs: gap.fromMs * 1000, toUs: endUs }, hold);
   return {
     outageBudget: {
       ms: ms === null ? null : Math.round(ms),
+      ...(parts.length > 1 && { parts }),
       ...(traitsOf(fault).refusesWrites && { afterRefusal: true }),
       ...(hold && { countedMs: Math.round(lengthMs(counted)) }),
     },

@@ -1,3 +1,4 @@
+/** The few words in which a failure says what broke. */
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import type { Symptom } from '../model/verdict/symptom.ts';

@@ -10,7 +10,7 @@ import { acknowledgedTimes } from './acknowledged.ts';
 import { takeovers } from './availability/takeovers.ts';
 import { type Ledgers, openLedgers } from './counter/ledgers.ts';
 import { indexGenerators, withClockSteps } from './generators.ts';
-import { coverageOf } from './guards/coverage.ts';
+import { gapsOf } from './guards/gaps.ts';
 import { missingEvents } from './guards/whole-events.ts';
 import { missingRequests } from './guards/whole-history.ts';
 import { type History, historyOf } from './history.ts';
@@ -43,7 +43,7 @@ export function indexEvidence(evidence: Evidence): RunIndex {
     endUs,
     allowance: ofKind(events, 'allowance')[0] ?? { podMs: 0, allMs: 0, ordered: false },
     stalls: hostStalls(events),
-    coverage: coverageOf(events, endUs),
+    gaps: gapsOf(events, endUs),
     eventsIncomplete: missingEvents(recorded),
     takeovers: takeovers({ events, faults, topology, load: ofLoad.load }),
   };

@@ -14,7 +14,7 @@ import type { CheckId } from '../model/verdict/finding.ts';
 import { advance, emptyWorld, type WorldState } from '../topology/state.ts';
 import type { Expectation, Timing, Topology } from '../topology/topology.ts';
 import type { Ledgers } from './counter/ledgers.ts';
-import type { Coverage } from './guards/coverage.ts';
+import type { Gaps } from './guards/gaps.ts';
 import type { History, OpIndex } from './history.ts';
 
 /** The evidence for a verdict, in any order. */
@@ -177,7 +177,7 @@ export interface RunIndex {
    * The periods for which nothing proves that anybody looked; null for evidence of an old version
    * that kept no proof.
    */
-  readonly coverage: Coverage | null;
+  readonly gaps: Gaps | null;
   /** Why the events cannot be complete; null when they can. */
   readonly eventsIncomplete: string | null;
   /** Why the history cannot be complete; null when it can. */

@@ -1,3 +1,4 @@
+/** The commands that check a change against its base. */
 import { checkAgainstRef, partAgainstRef } from '../change/against-ref.ts';
 import { judgeEdits } from '../change/cure/judge-edits.ts';
 import { cureLines } from '../change/cure/text.ts';

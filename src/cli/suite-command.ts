@@ -7,7 +7,7 @@ import { exitCodeFor, exitCodes } from '../model/verdict/verdict.ts';
 import { stateDir } from '../platform/state-dir.ts';
 import { suiteLines } from '../report/suite/suite-table.ts';
 import { newRunId } from '../run/launch.ts';
-import { runSuite } from '../run/suite/suite.ts';
+import { runSuite } from '../trials/suite/suite.ts';
 import { printResult } from './print-summary.ts';
 import { progressOf, type RunOutput } from './run-command.ts';
 

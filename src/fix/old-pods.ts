@@ -1,10 +1,10 @@
 /** A cure must pass a rollout, so where the old pods fail one, a run that avoids their defect decides. */
 import { UsageError } from '../model/errors.ts';
 import type { Plan } from '../model/plan.ts';
-import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 import { afterFailover, stepsOfRollout, withoutFailover } from '../trials/failover-first.ts';
 import { failuresIn, isSameFailure, upgradeChecks, withOpenRaces } from '../trials/failures.ts';
 import { failuresOf, hasStarted, idsOf, type RunPlan, type Trial } from '../trials/trial.ts';
+import type { PlannedUpgrade } from '../trials/upgrade-from-base.ts';
 import {
   inPlaceOf,
   onFreshBase,

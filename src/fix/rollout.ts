@@ -3,14 +3,13 @@ import type { FreshInstallEvent } from '../model/event/settings.ts';
 import { restartFault } from '../model/fault.ts';
 import type { Plan } from '../model/plan.ts';
 import { endsWithPod } from '../patch/migration/risks.ts';
-import { planOf } from '../run/suite/choice.ts';
-import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 import {
   afterFailover,
   startsAfterFailover,
   withoutFailover,
   wouldElect,
 } from '../trials/failover-first.ts';
+import { planOf } from '../trials/suite/choice.ts';
 import {
   failuresOf,
   harm,
@@ -22,6 +21,7 @@ import {
   reviewWithObjection,
   type Trial,
 } from '../trials/trial.ts';
+import type { PlannedUpgrade } from '../trials/upgrade-from-base.ts';
 import { runUpgrade } from '../trials/upgrade-runs.ts';
 import { avoidingOldPods, defectInRestart, runControl } from './old-pods.ts';
 

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { freshInstall } from '../checker/upgrade-facts.ts';
 import { UsageError } from '../model/errors.ts';
 import { cureId } from '../patch/build.ts';
-import { type PlannedUpgrade, upgradeFromBase } from '../run/upgrade-from-base.ts';
 import { upgradeRefusal } from '../source/upgrade/render-upgrade.ts';
 import { baseRun } from '../stored/failed-run.ts';
 import { readEvents } from '../stored/stored-evidence.ts';
@@ -16,6 +15,7 @@ import {
   type Trial,
   worstOf,
 } from '../trials/trial.ts';
+import { type PlannedUpgrade, upgradeFromBase } from '../trials/upgrade-from-base.ts';
 import { earlyUpgrade } from '../trials/upgrade-runs.ts';
 import type { FixInput } from './input.ts';
 import type { Patching } from './patching.ts';

@@ -58,7 +58,7 @@ export interface DoseTraits {
   readonly blocksSentinels?: true;
   /**
    * The run added the fault to see an election. It decides these checks and lost data, and for the
-   * others it counts as a fault that the plan does not claim to survive.
+   * others it counts as a fault that the plan does not require Redis to survive.
    */
   readonly decidesOnly?: readonly ('promotion' | 'outage-within-budget')[];
   /** The fault belongs to a joint group (fault/together.ts), whose class is `majority`. */

@@ -29,7 +29,7 @@ export const faultFields = {
     flag: 'fault',
     placeholder: 'NAME',
     codec: faultName,
-    defaultText: defaultFault,
+    defaultText: `${defaultFault}, then a crash`,
     description: `the fault to inject (${defaultFault}: the master of the key hits)`,
     // A plan file that spelled the default out would lift a guard of an existing set-up,
     // and would override the crash and the aimed return.

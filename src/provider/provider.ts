@@ -1,3 +1,4 @@
+/** The interface through which a run reaches Kubernetes. */
 import type { KubeObject } from '../model/kube/kube-object.ts';
 import type { LogReader } from '../model/kube/log-read.ts';
 import type { ProbeCount } from '../model/kube/pod.ts';

@@ -39,7 +39,7 @@ const protectedBus = {
   when: ['cluster-enabled', 'yes'],
   unless: [['tls-cluster', 'yes']],
   because: 'its cluster bus has no TLS',
-  cure: 'Set tls-cluster yes, or set cluster-bus-port-protected-mode no and pin the image to Redis 8.12, because older releases refuse that option',
+  cure: 'Set tls-cluster yes, or set cluster-bus-port-protected-mode no and pin the image to Redis 8.12, because older versions refuse that option',
   optOut: ['cluster-bus-port-protected-mode', 'no'],
 } as const satisfies ChangedDefault;
 
@@ -61,7 +61,7 @@ export const verifiedPeers = {
   when: ['tls-replication', 'yes'],
   given: 'certificate-lacks-address',
   because: "it requires each peer's certificate to carry the address that it dials",
-  cure: 'Set tls-expected-peer-name on the Sentinels to a DNS name that every certificate carries, or set sentinel tls-verify-hostnames no; releases before Redis 8.10 refuse the first option, and those before 8.12 the second',
+  cure: 'Set tls-expected-peer-name on the Sentinels to a DNS name that every certificate carries, or set sentinel tls-verify-hostnames no; versions before Redis 8.10 refuse the first option, and those before 8.12 the second',
   optOut: ['sentinel tls-verify-hostnames', 'no'],
 } as const satisfies ChangedDefault;
 

@@ -1,3 +1,4 @@
+/** Makes report.json, from which all other formats follow. */
 import type { Evaluation } from '../checker/evaluate.ts';
 import { ofKind } from '../checker/run-index.ts';
 import type { RunEvent } from '../model/event.ts';

@@ -1,6 +1,6 @@
 import { type Report, standInsOf } from '../model/report.ts';
 import type { Finding } from '../model/verdict/finding.ts';
-import { answersMarkdown, keyAnswers } from './answers/answers.ts';
+import { answersMarkdown, inShort, keyAnswers } from './answers/answers.ts';
 import { causesOf } from './causes.ts';
 import type { Comparison } from './compare/compare.ts';
 import { escapedCell as cell, commentBytes, folded, joinBlocks, withinLimit } from './markdown.ts';
@@ -35,7 +35,7 @@ export function runComment(report: Report, lastTime: Comparison | null = null): 
     ({ topic }) => topic !== 'verdict' || report.notJudged,
   );
   return commentOf(
-    [summaryHeading(report), answersMarkdown(figures), firstFailure(report, 'Why')],
+    [summaryHeading(report), answersMarkdown(figures.map(inShort)), firstFailure(report, 'Why')],
     [...caveats(report, [report]), ...excuses(report)],
     detailsMarkdown(report),
   );

@@ -56,7 +56,7 @@ function casesOf(findings: readonly Finding[], report?: Report): readonly TestCa
             ? 'failure'
             : 'skipped';
     const mark = expectedRed
-      ? `expected failure (${asPlanned ? 'planned' : 'not claimed'}): `
+      ? `expected failure (${asPlanned ? 'planned' : 'not required'}): `
       : verdict === 'inconclusive'
         ? `inconclusive${finding.decidedBy ? `, and passed in ${finding.decidedBy}` : ''}: `
         : '';

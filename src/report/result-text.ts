@@ -1,9 +1,11 @@
+/** The result of a run as the terminal shows it. */
 import { clientLabel } from '../model/client/label.ts';
+import { defaultFault } from '../model/fault.ts';
 import { historyFile } from '../model/operation.ts';
 import { type ClientResult, type Report, standInsOf } from '../model/report.ts';
 import { shellWord } from '../model/text/shell-word.ts';
 import { isFailure } from '../model/verdict/finding.ts';
-import { answerText, keyAnswers } from './answers/answers.ts';
+import { answerText, inShort, keyAnswers } from './answers/answers.ts';
 import { headline } from './answers/headline.ts';
 import { briefFile, hasBrief } from './brief.ts';
 import { causesOf } from './causes.ts';
@@ -66,14 +68,12 @@ export function resultLines(
     ...shortCauseLines(report),
     '',
     ...figureLines(report, lastTime),
-    '',
   ];
   const context = [
     ...shortWarningLines(report.warnings),
     ...caveats(report).flatMap((text) => labelled('NOTE  ', text, { tone: 'dim' })),
-    ...labelled('', environmentText(report)),
     ...routeLines(report),
-    '',
+    ...labelled('', environmentText(report, 'short')),
   ];
   return [
     '',
@@ -103,7 +103,7 @@ function routeLines({ verdict, routes = [] }: Report): readonly Line[] {
     : '';
   return shown.length === 0
     ? []
-    : ['', `${table.title}, before and after the faults${kept}:`, ...sectionLines(table)];
+    : ['', `${table.title}, before and after the faults${kept}:`, ...sectionLines(table), ''];
 }
 
 /**
@@ -150,6 +150,10 @@ export function replayLines(report: Report, reportDir: string, files: readonly s
 /** What the run left out, made up or could not show. */
 export function caveats(report: Report): readonly string[] {
   const { verdict, ...anyVerdict } = report;
+  // A kill's return is worth a note only if it was planned, or may end otherwise next time.
+  const faults = report.faults.filter(
+    ({ name, return: one }) => name === defaultFault || one?.planned || one?.isRaceOpen,
+  );
   const { environment, workloads, probes, eventLines, notApplicable = [] } = report;
   const versions = standInsOf(environment).join('; ');
   const advice = verdict === 'fail' ? '; confirm the failure with --provider kind' : '';
@@ -159,7 +163,9 @@ export function caveats(report: Report): readonly string[] {
     ...(versions === '' ? [] : [`${versions}${advice}`]),
     ...(hasChosenPath(report) ? loadPathLines(report) : []),
     // Given the verdict, `beyondTheRun` would name the versions again, at length.
-    ...beyondTheRun(anyVerdict).map(({ title, lines }) => `${title}: ${lines.join('; ')}`),
+    ...beyondTheRun({ ...anyVerdict, faults }).map(
+      ({ title, lines }) => `${title}: ${lines.join('; ')}`,
+    ),
     ...crashNotes(report),
     ...(verdict === 'pass' && workloads && !probes && !eventLines ? [workloadsNote] : []),
     ...(notApplicable.length > 0
@@ -176,7 +182,10 @@ function figureLines(report: Report, lastTime: Comparison | null): Line[] {
     sequenceLines(report).join('\n') ||
     (statistics && failoverLines(statistics, report.checks).join('; '));
   const rows = [
-    ...keyAnswers(report, lastTime).map((one) => ({ label: one.label, text: answerText(one) })),
+    // The headline has the targets and the verdict, but not what the verdict leaves out.
+    ...keyAnswers(report, lastTime)
+      .filter(({ topic, more }) => topic !== 'target' && (topic !== 'verdict' || /; /.test(more)))
+      .map((one) => ({ label: one.label, text: answerText(inShort(one)) })),
     ...(faults ? [{ label: 'Faults', text: faults }] : []),
     ...(beside ? [{ label: 'Shutdown', text: stopModeLines(beside).join('\n') }] : []),
     ...(clients.length > 0

@@ -46,6 +46,6 @@ export function checksMarkdown(findings: readonly Finding[]): string {
 const heads = ['', 'check', 'observed', 'expected'];
 
 function markOf({ verdict, expectedRed, asPlanned }: Finding): string {
-  if (expectedRed) return `⚪ expected failure (${asPlanned ? 'planned' : 'not claimed'})`;
+  if (expectedRed) return `⚪ expected failure (${asPlanned ? 'planned' : 'not required'})`;
   return markedVerdict(verdict);
 }

@@ -6,7 +6,7 @@ import type { Report } from '../model/report.ts';
 import { manualLink } from '../model/text/manual-link.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import type { Fix } from '../model/verdict/fix.ts';
-import { answersMarkdown, keyAnswers } from './answers/answers.ts';
+import { answersMarkdown, inShort, keyAnswers } from './answers/answers.ts';
 import { headline } from './answers/headline.ts';
 import { requestCounts } from './answers/tally.ts';
 import { attemptLines, attemptsTitle } from './attempts.ts';
@@ -56,7 +56,7 @@ export function summaryMarkdown(
   const parts = [
     summaryHeading(report),
     ...chartDefaults(report).lines.map((line) => `> ${cell(line)}`),
-    answersMarkdown(keyAnswers(report, lastTime)),
+    answersMarkdown(keyAnswers(report, lastTime).map(inShort)),
     detailsMarkdown(report, [...faultCharts(report), rates === null ? '' : rateChart(rates)]),
   ];
   return withinLimit(`${joinBlocks(parts)}\n`, 'report.json');
@@ -87,7 +87,9 @@ function subjectBlocks(report: Report): readonly string[] {
 }
 
 function recordBlocks(report: Report): readonly string[] {
+  const shortened = keyAnswers(report, null).filter((one) => inShort(one).more !== one.more);
   return [
+    shortened.length > 0 ? folded('The figures in full', [answersMarkdown(shortened)]) : '',
     failovers(report),
     repeats(report),
     checksMarkdown(report.checks),

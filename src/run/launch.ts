@@ -1,3 +1,4 @@
+/** Starts one run with this machine's clock, journal and provider. */
 import { randomInt } from 'node:crypto';
 import type { Plan } from '../model/plan.ts';
 import { providerTraits } from '../model/provider-traits.ts';
@@ -8,9 +9,9 @@ import { chooseProvider, obstacleOf, refuseObstacle } from '../source/target/cho
 import { whereOf } from '../source/target/where.ts';
 import { type FailedRun, inputsOf, saveFailedRun } from '../stored/failed-run.ts';
 import { usingReportFolder } from '../stored/folder-claim.ts';
-import { needsSecondRun, settleByRun, withAttemptsLeft } from './jobs/second-run.ts';
 import { runPlan } from './run.ts';
 import type { RunOptions, RunResult } from './run-options.ts';
+import { needsSecondRun, settleByRun, withAttemptsLeft } from './second-run.ts';
 import { refuseMissingDisks } from './setup/disks.ts';
 import { openProvider } from './setup/open-provider.ts';
 import { journalDir } from './undo/journal.ts';

@@ -48,7 +48,7 @@ export function plannedFaultLines({ plan: given, setup: { objects } }: CheckedPl
 function stepText({ fault, hold, overlap, return: when }: FaultStep): string {
   return [
     fault,
-    ...(fault === defaultFault && hold === 'none' ? ['without a hold'] : []),
+    ...(fault === defaultFault && hold === 'none' ? ['with its return at once'] : []),
     ...(when ? [`with its return ${when.replace('-', ' the ')}`] : []),
     ...(overlap ? ['during the previous fault'] : []),
   ].join(' ');

@@ -1,3 +1,4 @@
+/** One run, from its plan to its report. */
 import { InterruptedError } from '../model/errors.ts';
 import { withSafeProbeNames } from '../redact/probe-secrets.ts';
 import { releaseRemarks } from '../source/render/chart.ts';

@@ -1,3 +1,4 @@
+/** The procedure of a run. */
 import { loneSentinels } from '../fault/companions.ts';
 import { attemptId } from '../model/event/fault.ts';
 import type { PhaseName } from '../model/event/lifecycle.ts';

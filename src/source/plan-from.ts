@@ -1,3 +1,4 @@
+/** Turns a command's inputs into a plan. */
 import { randomInt } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';

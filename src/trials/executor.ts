@@ -3,14 +3,14 @@ import { InfrastructureError, InterruptedError, UsageError, WriteError } from '.
 import type { ServerSettings } from '../model/event/settings.ts';
 import { canonicalJson } from '../model/json-value.ts';
 import { discardRun, moveOwnFiles } from '../platform/own-files.ts';
-import { takesCore } from '../run/jobs/capacity.ts';
-import { type Repeated, runAgainAlone } from '../run/jobs/run-again.ts';
-import type { Runner, Task } from '../run/jobs/runner.ts';
-import { needsSecondRun } from '../run/jobs/second-run.ts';
 import type { Launch } from '../run/launch.ts';
 import type { Installed } from '../run/run-options.ts';
+import { needsSecondRun } from '../run/second-run.ts';
 import { addFreshInstall } from '../run/stages/add-fresh-install.ts';
 import { readEvents } from '../stored/stored-evidence.ts';
+import { takesCore } from './jobs/capacity.ts';
+import { type Repeated, runAgainAlone } from './jobs/run-again.ts';
+import type { Runner, Task } from './jobs/runner.ts';
 import { type Deployment, type Judgement, type Planned, planned, type Wanted } from './planner.ts';
 import type { StoredRuns } from './stored-runs.ts';
 import type { RunHead, Trial } from './trial.ts';

@@ -9,10 +9,10 @@ import type { Report } from '../model/report.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
 import type { Finding } from '../model/verdict/finding.ts';
 import { mayReturnEarly } from '../report/text/return-text.ts';
-import { withFailoverFirst } from '../run/suite/choice.ts';
-import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 import { rolloutStep, type StepOf } from './failures.ts';
+import { withFailoverFirst } from './suite/choice.ts';
 import { failuresOf, type Reported, type Trial, withoutFindings } from './trial.ts';
+import type { PlannedUpgrade } from './upgrade-from-base.ts';
 
 export function hasManagedFailover({ environment }: Report): boolean {
   return ['sentinel', 'cluster'].includes(electorOf(environment.topology));

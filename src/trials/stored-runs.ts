@@ -6,10 +6,10 @@ import { canonicalJson } from '../model/json-value.ts';
 import { confinedPath } from '../platform/confined-path.ts';
 import { sha256OfFile } from '../platform/files.ts';
 import { marker, ownFiles, writeOwnFile } from '../platform/own-files.ts';
-import { receivedError, type SentError, sentError } from '../run/jobs/messages.ts';
-import type { Task, TaskResult } from '../run/jobs/runner.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
 import { readStoredReport } from '../stored/stored-reports.ts';
+import { receivedError, type SentError, sentError } from './jobs/messages.ts';
+import type { Task, TaskResult } from './jobs/runner.ts';
 import type { Trial } from './trial.ts';
 
 const recordFile = 'part.json';

@@ -6,7 +6,7 @@ import type { ReportedSettings } from '../model/setting-rules.ts';
 import { type Finding, isFailure } from '../model/verdict/finding.ts';
 import type { Verdict } from '../model/verdict/verdict.ts';
 import type { Risk } from '../patch/migration/risks.ts';
-import type { Order } from '../run/jobs/job.ts';
+import type { Order } from './jobs/job.ts';
 
 /** One finished run of a command that makes several. */
 export interface Trial {

@@ -3,7 +3,6 @@ import { relative } from 'node:path';
 import { UsageError } from '../model/errors.ts';
 import { upgradeFault } from '../model/fault.ts';
 import { checkTraits } from '../model/verdict/checks.ts';
-import type { PlannedUpgrade } from '../run/upgrade-from-base.ts';
 import {
   afterFailover,
   type EarlierRuns,
@@ -15,6 +14,7 @@ import {
 import type { Deployment } from './planner.ts';
 import type { NextRun } from './runs.ts';
 import { failuresOf, hasStarted, idsOf, type RunPlan, type Trial } from './trial.ts';
+import type { PlannedUpgrade } from './upgrade-from-base.ts';
 
 export interface UpgradeOptions extends EarlierRuns {
   readonly run: RunPlan;

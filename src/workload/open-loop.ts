@@ -1,3 +1,4 @@
+/** Sends requests at a fixed rate, because a client that waits would hide an outage. */
 import type { GeneratorEvent } from '../model/event/harness.ts';
 import { notSent, type Operation } from '../model/operation.ts';
 import type { HttpAnswer } from './http-answer.ts';

@@ -44,7 +44,7 @@ test.skipIf(!isRoot)('the disk is full while a pod is held down', { tags: 'night
     let seen = '';
     child.stderr?.on('data', (text: string) => {
       seen += text;
-      if (family.length > 0 || !/^\s*\S+s {2}fault f1: observing the fault$/m.test(seen)) return;
+      if (family.length > 0 || !/^\s*\S+s {2}fault: observing the fault$/m.test(seen)) return;
       family = familyOf(child.pid ?? -1);
       fill(workspace.reportDir);
     });

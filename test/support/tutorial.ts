@@ -8,6 +8,7 @@ import { root } from './tool-program.ts';
 type Page =
   | 'test-your-redis'
   | 'fix-a-failure'
+  | 'choose-faults'
   | 'pull-requests'
   | 'nightly'
   | 'replace-a-chart'

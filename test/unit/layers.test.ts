@@ -215,7 +215,7 @@ const publicFiles: Readonly<Record<string, readonly string[]>> = {
     'fixes/fix.ts',
     'fixes/snippets.ts',
     'fixes/tailor.ts',
-    'guards/coverage.ts',
+    'guards/gaps.ts',
     'history.ts',
     'index-evidence.ts',
     'loads/catalogue.ts',
@@ -248,8 +248,6 @@ test.each(Object.entries(publicFiles))(
 const subfolders: Readonly<Record<string, readonly string[]>> = {
   run: [
     'stages',
-    'suite',
-    'jobs',
     'clients',
     'consumers',
     'routes',
@@ -585,12 +583,11 @@ test('of the layers with side effects, the checker reads only traits of faults a
 
 test('change/ and fix/ make their runs through trials/, and launch makes one run', () => {
   const wrong = own.filter(
-    ({ from, to }) => /^(change|fix)\//.test(from) && /^run\/(launch|jobs\/(?!capacity))/.test(to),
+    ({ from, to }) =>
+      /^(change|fix)\//.test(from) && /^(run\/launch|trials\/jobs\/(?!capacity))/.test(to),
   );
   expect(wrong.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
-  expect(readersOf(/^(change|fix|run)\//, /(?<!function )\blaunch\(/)).toEqual([
-    'run/suite/facts.ts',
-  ]);
+  expect(readersOf(/^(change|fix|run)\//, /(?<!function )\blaunch\(/)).toEqual([]);
   expect(readersOf(/./, /(?<!function )\brunPlan\(/)).toEqual(['run/launch.ts']);
 });
 

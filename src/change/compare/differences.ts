@@ -68,6 +68,7 @@ export async function differencesOf(
     const display = isWhole ? () => 'present' : isSecret(row) ? hiddenValue : displayValue;
     const shown = (value: unknown) => (value === undefined ? null : display(value, row));
     const isGone = isWhole && row.after === undefined;
+    const isConfigLine = object.kind === 'ConfigMap' && line !== undefined;
     return {
       field: fieldText(row),
       before: shown(row.before),
@@ -75,7 +76,7 @@ export async function differencesOf(
       place: isGone
         ? { object: objectName(object) }
         : (places.get(keyOf(row)) ?? placeOf(object, path, line)),
-      ...(isOfScript(row) && !isSecret(row) && { isOfScript: true }),
+      ...(isOfScript(row) && (isConfigLine || !isSecret(row)) && { isOfScript: true }),
     };
   });
 }

@@ -1,3 +1,4 @@
+/** Renders the base and the change, and says whether their Redis differs. */
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';

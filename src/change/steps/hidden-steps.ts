@@ -33,7 +33,7 @@ export async function hiddenStepsStep(
   const isApart = minutes === null && !steps.some(({ overlap }) => overlap);
   if (!change.base || !hasControl || !bothStart || !isApart || fresh.report.faults.length === 0) {
     const ending = fresh.report.verdict === 'inconclusive' ? 'an undecided check' : 'a failure';
-    state.notTested(`nothing can block in ${hidden.join('; ')}, because ${ending} comes first`);
+    state.notTested(`${hidden.join('; ')}, because ${ending} comes first`);
     return null;
   }
   const judges = hidden.map((step) => (own: ExperimentContext & RunningContext) => {

@@ -1,3 +1,4 @@
+/** The check's first step, which may block a change before any run. */
 import { saidBy } from '../../checker/warnings/settings.ts';
 import type { IgnoreEntry } from '../../kube/ignore-annotation.ts';
 import { objectName } from '../../kube/manifest-source.ts';
@@ -199,7 +200,7 @@ async function gate(
   const entries = findings.map((one) => entryOfRule(one.id, isComparison(one) ? base : null));
   const isBlamed = base !== null && findings.some((one) => isNewError(one) || isComparison(one));
   const ofErrors = findings.some(isHarm)
-    ? 'lint finds that this change harms the running set-up'
+    ? 'lint finds that deploying this change would harm the Redis that is running or its clients'
     : `lint has ${base ? 'new ' : ''}errors`;
   return {
     reason: findings.some(isNewError) ? ofErrors : `fail-on is ${failOn}, and lint has findings`,

@@ -8,7 +8,6 @@ import type { Report } from '../../model/report.ts';
 import { checkTraits } from '../../model/verdict/checks.ts';
 import { isFailure } from '../../model/verdict/finding.ts';
 import type { Assumed } from '../../run/run-options.ts';
-import { type PlannedUpgrade, upgradeFromBase } from '../../run/upgrade-from-base.ts';
 import { unreadSettings } from '../../source/upgrade/rollout.ts';
 import { readEvents, readEvidence } from '../../stored/stored-evidence.ts';
 import {
@@ -21,6 +20,7 @@ import {
 import { failuresIn, rolloutStep, type StepOf, stepsOfList } from '../../trials/failures.ts';
 import type { Planning } from '../../trials/planner.ts';
 import { hasStarted, idsOf, oncePerRun, type Trial } from '../../trials/trial.ts';
+import { type PlannedUpgrade, upgradeFromBase } from '../../trials/upgrade-from-base.ts';
 import {
   earlyUpgrade,
   runUpgrade,

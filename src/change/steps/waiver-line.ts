@@ -81,7 +81,7 @@ export async function waiverLines(
 ): Promise<readonly UnblockingAdvice[]> {
   const objects = allObjects(head.source);
   const opening = isBlamed
-    ? 'Fix the change. If you have prepared for it or accept its effect,'
+    ? 'Fix the change. If you accept its effect, or have dealt with it in production,'
     : 'Cure this, or accept it for this change. To accept it,';
   const named = (name: string | undefined) => objects.find((one) => objectName(one) === name);
   const ofServers = named(servers[0]?.workload) ?? objects.find(isCustomResource) ?? objects[0];

@@ -57,13 +57,13 @@ export function withFirstStepDowntime(
 }
 
 function judge(
-  { plan, events, stalls, generators, coverage }: RunIndex,
+  { plan, events, stalls, generators, gaps }: RunIndex,
   downtime: Downtime,
   withinMs: number,
 ): { readonly verdict: Finding['verdict']; readonly text: string } {
   const { fromUs, toUs, budgetMs = 0 } = downtime;
   // A pod may have become ready while the pods could not be listed.
-  const unlisted = (coverage?.pods ?? []).map((gap) => ({ ...gap, share: 1 }));
+  const unlisted = (gaps?.pods ?? []).map((gap) => ({ ...gap, share: 1 }));
   const lost = mergeStalls([...stalls, ...(generators?.stalls ?? []), ...unlisted]);
   const lostUs = stalledUs(lost, fromUs, toUs);
   const syncMs = plan.assert.greenWithinMs == null ? transferMs(events, fromUs, toUs) : 0;

@@ -127,7 +127,7 @@ export function appConsumersFinding(
   }
   if (absent[0]?.stage === 'held') {
     const { awayMs } = stepOfFault(run.faultList, fault.id) ?? run.plan.faults;
-    const text = `${absent[0].text}; perhaps only the release let it resume, so run again ${awayMs === null ? '' : 'without --away, or '}with a longer --green-within`;
+    const text = `${absent[0].text}; perhaps only the end of the fault let it resume, so run again ${awayMs === null ? '' : 'without --away, or '}with a longer --green-within`;
     return finding('inconclusive', text, lines, absent);
   }
   if (absent[0]) {

@@ -1,9 +1,10 @@
+/** Collects the findings and figures of one fault. */
 import { traitsOf } from '../../fault/catalogue.ts';
 import { type FaultRecord, type FaultTarget, masteredShard } from '../../model/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { successorOf } from '../../topology/successor.ts';
 import { applies } from '../expectations.ts';
-import { spanAt } from '../guards/coverage.ts';
+import { spanAt } from '../guards/gaps.ts';
 import { withGeneratorStalls } from '../guards/generator-stalls.ts';
 import { landedFinding } from '../guards/landed.ts';
 import { loadFinding } from '../guards/load.ts';
@@ -146,7 +147,7 @@ function findingsOf(
   const converged = isFirst ? convergenceFindings(run, fault, recovery) : [];
   const structural = converged.map((finding) => {
     // If nobody knows the addresses at the end, there is nothing to compare with.
-    if (finding.id === 'ip-rewrite' && spanAt(run.coverage?.pods ?? [], fault.endUs) === null) {
+    if (finding.id === 'ip-rewrite' && spanAt(run.gaps?.pods ?? [], fault.endUs) === null) {
       return refined(finding);
     }
     if (finding.id === 'topology-converged') {

@@ -1,3 +1,4 @@
+/** The check `promotion`: whether a replica took over, and in time. */
 import { tiltsOf } from '../../expectations/host-stall.ts';
 import { tiltAfterHealingMs } from '../../expectations/tilt-allowance.ts';
 import { promotionAfter, traitsOf } from '../../fault/catalogue.ts';

@@ -1,6 +1,6 @@
 import type { PodState } from '../../model/kube/pod.ts';
 import { livePods } from '../../topology/state.ts';
-import { spanAt } from '../guards/coverage.ts';
+import { spanAt } from '../guards/gaps.ts';
 import { type IndexedFault, ofKind, type RunIndex, worldAt } from '../run-index.ts';
 
 /** Too short for a server to be promoted and demoted again, µs. */
@@ -12,12 +12,12 @@ const slowAnswerUs = 3_000_000;
  * later was only slow.
  */
 export function unheardSurvivors(
-  { events, coverage }: RunIndex,
+  { events, gaps }: RunIndex,
   { targets }: IndexedFault,
   atUs: number,
 ): readonly string[] {
-  if (coverage === null) return [];
-  if (spanAt(coverage.pods, atUs) !== null) return ['the pods'];
+  if (gaps === null) return [];
+  if (spanAt(gaps.pods, atUs) !== null) return ['the pods'];
   const world = worldAt(events, atUs);
   const staysReplica = (uid: string) => {
     const answers = ofKind(events, 'view').filter(({ view }) => view.uid === uid && view.server);
@@ -27,7 +27,7 @@ export function unheardSurvivors(
     return next?.replication.role === 'slave' && next.runId === last?.runId;
   };
   const isUnheard = ({ uid, ready }: PodState) => {
-    const unseen = coverage.servers.get(uid);
+    const unseen = gaps.servers.get(uid);
     const isSilent = ready && world.views.get(uid)?.status === 'unreachable' && !staysReplica(uid);
     return unseen === undefined || spanAt(unseen, atUs) !== null || isSilent;
   };

@@ -98,7 +98,7 @@ function missingPromotion(run: RunIndex, { fault, victims }: FaultAccount): Find
     id: 'promotion',
     verdict: 'fail',
     expected: 'a replica takes over',
-    observed: 'no replica was promoted until the release',
+    observed: 'no replica was promoted until the fault ended',
     evidence: [],
     faultId: fault.id,
   };

@@ -1,8 +1,9 @@
+/** The check `counter-continuity`: whether an acknowledged write was lost. */
 import { allOf, isOrAre, quantity, wasOrWere } from '../../model/text/quantity.ts';
 import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Contradiction, Finding } from '../../model/verdict/finding.ts';
 import { acknowledgedBy } from '../data/loss-window.ts';
-import { spansWithin } from '../guards/coverage.ts';
+import { spansWithin } from '../guards/gaps.ts';
 import { impossibleTimes } from '../guards/whole-history.ts';
 import { describe } from '../history.ts';
 import { type RunIndex, worldAt } from '../run-index.ts';
@@ -183,7 +184,7 @@ export function uninterruptedMaster(
   key: string,
   { earlier, operation }: Stale,
 ): string | null {
-  const { history, topology, events, coverage } = run;
+  const { history, topology, events, gaps } = run;
   // A server that is still ending takes writes while its successor owns the key already.
   const was = acknowledgedBy(history, earlier);
   const is = acknowledgedBy(history, operation);
@@ -194,6 +195,6 @@ export function uninterruptedMaster(
   const after = topology.ownerOf(worldAt(events, toUs), key);
   const runId = before?.view.server?.runId;
   if (!before || runId === undefined || after?.view.server?.runId !== runId) return null;
-  const unseen = spansWithin(coverage?.servers.get(before.view.uid) ?? [], fromUs, toUs);
+  const unseen = spansWithin(gaps?.servers.get(before.view.uid) ?? [], fromUs, toUs);
   return unseen.length > 0 ? null : before.pod.name;
 }

@@ -149,7 +149,7 @@ export function restartFinding(run: RunIndex): Finding | null {
   if (outcome === 'recovered' && canaries.some(({ value }) => value === 'unread')) {
     return result('inconclusive', seen);
   }
-  const why = 'the plan does not claim to survive that (--claims one-pod,all does)';
+  const why = 'the plan does not require Redis to survive that (--claims one-pod,all does)';
   const exemption =
     (isClaimed && anyLossOf(run)?.exemption) ||
     dataExemption('unclaimed-loss', 'the data after a restart of all servers', why);

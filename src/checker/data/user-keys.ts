@@ -74,7 +74,7 @@ export function withUserKeys(canaries: Finding, run: RunIndex): Finding {
   }
   const notes = [
     ...emptied.map(
-      (change) => `${goneText(change)}; the plan does not claim to survive that fault`,
+      (change) => `${goneText(change)}; the plan does not require Redis to survive that fault`,
     ),
     ...(canaries.note === undefined ? [] : [canaries.note]),
     ...changes
@@ -109,7 +109,9 @@ function exemptionsOf(change: KeyspaceChange): readonly Exemption[] {
   if (!after.sample?.missing) return [];
   const name = "some of the app's keys";
   if (mostlyVanished(change) !== null)
-    return [dataExemption('unclaimed-loss', name, 'the plan does not claim to survive the fault')];
+    return [
+      dataExemption('unclaimed-loss', name, 'the plan does not require Redis to survive the fault'),
+    ];
   if (after.sample.missing <= evictedWithoutTtl(change)) return [evictedKeys];
   const { missing } = lastingKeys(after.sample);
   return [

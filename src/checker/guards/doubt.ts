@@ -2,7 +2,7 @@ import { mergeStalls } from '../../expectations/host-stall.ts';
 import type { Span } from '../../model/duration.ts';
 import type { Doubt } from '../../model/verdict/finding.ts';
 import type { RunIndex } from '../run-index.ts';
-import { spansWithin } from './coverage.ts';
+import { spansWithin } from './gaps.ts';
 import { isUnderCpuPressure, stalledDuring, stalledMs } from './host-stalls.ts';
 import { silences } from './silence.ts';
 
@@ -11,17 +11,17 @@ const leastStallMs = 500;
 
 /** Why evidence of a period is missing: `stall` if the host, a generator or the observer fell behind. */
 export function doubtOfMissing(run: RunIndex, period: Span): Doubt {
-  const { coverage, generators } = run;
-  const gaps = [
+  const { gaps, generators } = run;
+  const unseen = [
     ...silences(run),
-    ...(coverage?.observer ?? []),
-    ...(coverage?.pods ?? []),
-    ...[...(coverage?.servers.values() ?? [])].flat(),
+    ...(gaps?.observer ?? []),
+    ...(gaps?.pods ?? []),
+    ...[...(gaps?.servers.values() ?? [])].flat(),
     ...(generators?.stalls ?? []),
   ];
   const fellBehind =
     stalledMs(run, period.fromUs, period.toUs) >= leastStallMs ||
-    spansWithin(gaps, period.fromUs, period.toUs).length > 0 ||
+    spansWithin(unseen, period.fromUs, period.toUs).length > 0 ||
     isUnderCpuPressure(run, period);
   return fellBehind ? 'stall' : 'unobserved';
 }

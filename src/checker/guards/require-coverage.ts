@@ -1,3 +1,4 @@
+/** Makes a pass inconclusive if the run did not observe all that it depends on. */
 import { traitsOf } from '../../fault/catalogue.ts';
 import { momentText } from '../../model/duration.ts';
 import { changesReplicaCount } from '../../model/event/fault.ts';
@@ -9,7 +10,7 @@ import { unloadedKeys } from '../generators.ts';
 import { type IndexedFault, ofKind, type RunIndex, worldAt } from '../run-index.ts';
 import { missingRefusals } from '../structure/auth.ts';
 import { missingMetrics } from '../structure/metrics.ts';
-import { spanAt } from './coverage.ts';
+import { spanAt } from './gaps.ts';
 
 /**
  * For one check: which of the servers, shards and keys that it covers were not observed, in a few
@@ -69,13 +70,13 @@ export function requireCoverage(run: RunIndex, finding: Finding): Finding {
 /**
  * Servers that were not known right before the fault. Nothing about them can then be "as before".
  */
-function unknownBefore({ coverage, events }: RunIndex, fault: IndexedFault): readonly string[] {
+function unknownBefore({ gaps, events }: RunIndex, fault: IndexedFault): readonly string[] {
   // A pod that an upgrade removes is no longer in the expectation, although it was known.
   const rollout = ofKind(events, 'rollout').find(({ faultId }) => faultId === fault.id);
   const known = new Set([...fault.expectation.ids.keys(), ...(rollout?.resize.removed ?? [])]);
   const hidden = livePods(fault.before).filter(
     ({ name, uid }) =>
-      !known.has(name) || spanAt(coverage?.servers.get(uid) ?? [], fault.beginUs) !== null,
+      !known.has(name) || spanAt(gaps?.servers.get(uid) ?? [], fault.beginUs) !== null,
   );
   const shards = fault.expectation.shards.length === 0 ? ['a shard before the fault'] : [];
   return [...hidden.map(({ name }) => `${name} right before the fault`), ...shards];
@@ -120,7 +121,7 @@ function ownApp(run: RunIndex): boolean {
 
 /** The pods that must be asked at the end; null when they are unknown. */
 function podsAtTheEnd(run: RunIndex): readonly string[] | null {
-  if (run.coverage && spanAt(run.coverage.pods, run.endUs) !== null) return null;
+  if (run.gaps && spanAt(run.gaps.pods, run.endUs) !== null) return null;
   const world: WorldState = worldAt(run.events, run.endUs);
   return run.topology.seeds(world).map(({ name }) => name);
 }

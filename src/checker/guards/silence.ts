@@ -2,7 +2,7 @@ import { formatMs, momentText, type Span } from '../../model/duration.ts';
 import { phaseUs } from '../phases.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from '../run-index.ts';
 import { clockSteps } from './clock-steps.ts';
-import { spansWithin } from './coverage.ts';
+import { spansWithin } from './gaps.ts';
 
 export const maxBlindMs = 2000;
 
@@ -52,7 +52,7 @@ function isAfterWindow({ events }: RunIndex, fault: IndexedFault, gap: Span): bo
 function blindTimes(run: RunIndex, fromUs: number, toUs: number): readonly Span[] {
   const isLong = (span: Span) => span.toUs - span.fromUs > maxBlindMs * 1000;
   const silent = spansWithin(silences(run), fromUs, toUs).filter(isLong);
-  const unproven = spansWithin(run.coverage?.observer ?? [], fromUs, toUs).filter(
+  const unproven = spansWithin(run.gaps?.observer ?? [], fromUs, toUs).filter(
     (span) => isLong(span) && spansWithin(silent, span.fromUs, span.toUs).length === 0,
   );
   return [...silent, ...unproven].sort((a, b) => a.fromUs - b.fromUs);

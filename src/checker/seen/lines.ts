@@ -17,9 +17,9 @@ function sinceText(atUs: number, fault: IndexedFault | null): string {
   return `${seconds < 0 ? '' : '+'}${seconds.toFixed(1)}s`;
 }
 
-export function faultLine({ id, name, targets, beginUs }: IndexedFault): TimedLine {
+export function faultLine({ name, targets, beginUs }: IndexedFault): TimedLine {
   const pods = namesText([...new Set(targets.map(({ pod }) => pod))]);
-  return { atUs: beginUs, text: `fault ${id}: ${name}${pods && ` of ${pods}`}` };
+  return { atUs: beginUs, text: `fault: ${name}${pods && ` of ${pods}`}` };
 }
 
 const timeWidth = 8;

@@ -5,7 +5,7 @@ import type { Finding } from '../../model/verdict/finding.ts';
 import { phaseUs } from '../phases.ts';
 import { isExisting, type RunIndex, worldAt } from '../run-index.ts';
 import type { Judgement } from './judgement.ts';
-import { judgeStructure, withCoverage } from './structure.ts';
+import { judgeStructure, withProofOfPolls } from './structure.ts';
 import { violationSpans, violationsOfCheck } from './violation-spans.ts';
 
 /** The findings in assert-only mode, where no fault is injected. */
@@ -33,7 +33,7 @@ export function assertOnlyFindings(run: RunIndex): readonly Finding[] {
       stalls: run.stalls,
       contentUs: Math.max(fromUs, run.endUs - neededUs),
     });
-    const judgement = withCoverage(run, judged);
+    const judgement = withProofOfPolls(run, judged);
     const evidence =
       judgement.verdict === 'pass'
         ? shortened(check.evidence({ after, expectation }))

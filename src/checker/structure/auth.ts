@@ -9,7 +9,7 @@ import {
   serverName,
   type WorldState,
 } from '../../topology/state.ts';
-import { spanAt } from '../guards/coverage.ts';
+import { spanAt } from '../guards/gaps.ts';
 import {
   concurrentFaults,
   type EventOf,
@@ -177,7 +177,7 @@ function protectedSentinels(run: RunIndex, world: WorldState): readonly Server[]
  * The servers that the fault did not target and that stayed up, so they could be tried during it.
  */
 function bystanders(run: RunIndex, fault: IndexedFault) {
-  const { coverage } = run;
+  const { gaps } = run;
   const survivors = new Set(livePods(fault.after).map(({ uid }) => uid));
   const victims = concurrentFaults(run, fault).flatMap(({ targets }) => targets);
   const targets = new Set(victims.map(({ uid }) => uid));
@@ -185,6 +185,6 @@ function bystanders(run: RunIndex, fault: IndexedFault) {
     ({ uid }) =>
       survivors.has(uid) &&
       !targets.has(uid) &&
-      spanAt(coverage?.servers.get(uid) ?? [], fault.injectedUs ?? 0) === null,
+      spanAt(gaps?.servers.get(uid) ?? [], fault.injectedUs ?? 0) === null,
   );
 }

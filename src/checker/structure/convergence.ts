@@ -1,3 +1,4 @@
+/** Judges whether the servers became healthy after a fault, and stayed so. */
 import { recoveredWithinMs, withElection } from '../../expectations/green-within.ts';
 import { shortenedToMs } from '../../expectations/handover.ts';
 import {
@@ -19,7 +20,7 @@ import { withLastingErrors } from './lasting-errors.ts';
 import { restartAfterReturn } from './returned-restart.ts';
 import { operatorRollout, rolloutProgress, withResumedRollout } from './rollout.ts';
 import { repairersOf } from './stall-rules.ts';
-import { withCoverage } from './structure.ts';
+import { withProofOfPolls } from './structure.ts';
 import { runsOf, type ViolationSpan, violationSpans } from './violation-spans.ts';
 
 /** How the recovery from one fault went, judged by the invariants at every instant. */
@@ -125,12 +126,12 @@ export function convergenceFindings(
       deadlines === null
         ? {
             verdict: 'inconclusive' as const,
-            observed: 'the run ended before the fault was injected and released',
+            observed: 'the run ended before the fault was injected and ended',
             evidence: [],
           }
         : judge(id, deadlines);
     const ofRollout = withResumedRollout(run, fault, recovery.parts, judged);
-    const judgement = requireBaseline(run, fault, withCoverage(run, ofRollout));
+    const judgement = requireBaseline(run, fault, withProofOfPolls(run, ofRollout));
     const within = `stable for ${formatMs(neededMs)}, starting within ${formatMs(deadlineMs)}`;
     const isHealthy = judgement.verdict === 'pass';
     const note = isHealthy ? (check.note?.(fault) ?? null) : null;

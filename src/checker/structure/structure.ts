@@ -1,7 +1,7 @@
 import { formatMs } from '../../model/duration.ts';
 import type { CheckId } from '../../model/verdict/finding.ts';
 import type { CheckViolation } from '../../topology/state.ts';
-import { noCoverage } from '../guards/coverage.ts';
+import { noProofOfPolls } from '../guards/gaps.ts';
 import { stalledDuring, stalledMs } from '../guards/host-stalls.ts';
 import type { RunIndex } from '../run-index.ts';
 import {
@@ -206,11 +206,11 @@ export function deadlineState(
 }
 
 /** A check passes only with proof of continuous polling. */
-export function withCoverage(
-  { coverage }: Pick<RunIndex, 'coverage'>,
+export function withProofOfPolls(
+  { gaps }: Pick<RunIndex, 'gaps'>,
   judgement: Judgement,
 ): Judgement {
-  return coverage === null && judgement.verdict === 'pass' ? inconclusive(noCoverage) : judgement;
+  return gaps === null && judgement.verdict === 'pass' ? inconclusive(noProofOfPolls) : judgement;
 }
 
 function isHealthy(span: ViolationSpan, id: CheckId): boolean {

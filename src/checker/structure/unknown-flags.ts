@@ -9,6 +9,6 @@ export function unjudgedFlags({ events, faults, endUs }: RunIndex): readonly Che
     type: 'unknown-flag',
     check: 'topology-converged',
     subject: { kind: 'data', name: `the flag ${flag}` },
-    reason: 'no release that this tool knows has that flag',
+    reason: 'no version that this tool knows has that flag',
   }));
 }

@@ -4,7 +4,7 @@ import type { NodeView } from '../../model/view.ts';
 import { advance, type CheckViolation, livePods, type WorldState } from '../../topology/state.ts';
 import type { Expectation } from '../../topology/topology.ts';
 import { violationText } from '../../topology/violation-text/violation-text.ts';
-import { type Coverage, maxPollGapUs, spanAt } from '../guards/coverage.ts';
+import { type Gaps, maxPollGapUs, spanAt } from '../guards/gaps.ts';
 import { silencesAfterWindows } from '../guards/silence.ts';
 import { during, type RunIndex } from '../run-index.ts';
 
@@ -42,7 +42,7 @@ export function violationSpans(
     fromUs = atUs;
     ({ violations: current, blind } = now);
   };
-  const edges = coverageEdges(run, span);
+  const edges = gapEdges(run, span);
   for (const event of during(run.events, { beginUs: span.fromUs, endUs: span.toUs })) {
     for (let us = edges[0]; us !== undefined && us <= event.atUs; us = edges[0]) {
       edges.shift();
@@ -68,9 +68,9 @@ function isWithin({ fromUs, toUs }: Span, silence: Span): boolean {
 }
 
 /** The moments within a period at which poll coverage begins or ends. */
-function coverageEdges({ coverage }: RunIndex, span: { fromUs: number; toUs: number }): number[] {
-  if (coverage === null) return [];
-  return [...coverage.servers.values(), coverage.pods]
+function gapEdges({ gaps }: RunIndex, span: { fromUs: number; toUs: number }): number[] {
+  if (gaps === null) return [];
+  return [...gaps.servers.values(), gaps.pods]
     .flatMap((spans) => spans.flatMap(({ fromUs, toUs }) => [fromUs, toUs]))
     .filter((us) => us > span.fromUs && us <= span.toUs)
     .sort((a, b) => a - b);
@@ -82,7 +82,7 @@ function violationsAt(
   expectation: Expectation,
   atUs: number,
 ): Pick<ViolationSpan, 'violations' | 'blind'> {
-  const span = run.coverage ? spanAt(run.coverage.pods, atUs) : null;
+  const span = run.gaps ? spanAt(run.gaps.pods, atUs) : null;
   if (span) {
     const violation = { kind: 'pods-unlisted', fromUs: span.fromUs, toUs: span.toUs } as const;
     // Without the pod list, views and addresses cannot be attributed.
@@ -99,15 +99,15 @@ function violationsAt(
 }
 
 /** The state without the views of servers without poll coverage. */
-function provenWorld({ coverage }: RunIndex, world: WorldState, atUs: number): WorldState {
-  if (coverage === null) return world;
+function provenWorld({ gaps }: RunIndex, world: WorldState, atUs: number): WorldState {
+  if (gaps === null) return world;
   const proven = (views: ReadonlyMap<string, NodeView>) =>
-    new Map([...views].map(([id, view]) => [id, provenView(coverage, view, atUs)]));
+    new Map([...views].map(([id, view]) => [id, provenView(gaps, view, atUs)]));
   return { ...world, views: proven(world.views), sentinels: proven(world.sentinels) };
 }
 
-function provenView(coverage: Coverage, view: NodeView, atUs: number): NodeView {
-  const span = view.status === 'ok' ? spanAt(coverage.servers.get(view.uid) ?? [], atUs) : null;
+function provenView(gaps: Gaps, view: NodeView, atUs: number): NodeView {
+  const span = view.status === 'ok' ? spanAt(gaps.servers.get(view.uid) ?? [], atUs) : null;
   if (span === null) return view;
   const error = `no poll on record from ${momentText(span.fromUs)} to ${momentText(span.toUs)}`;
   const { sentinel: _, ...rest } = view;

@@ -42,7 +42,7 @@ function droppedDefaults({
   const dropped = [
     ...(lacks('aimed') > 0 ? ['the return during the election'] : []),
     ...(lacks('none') > 0
-      ? ['the deletion without a hold, after which the master may return before a failover']
+      ? ['the plain deletion, after which the master may return before a failover']
       : []),
     ...(held > 0 ? [`${quantity(held, 'deletion')} with a hold`] : []),
   ];

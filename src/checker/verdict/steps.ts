@@ -1,3 +1,4 @@
+/** The steps that may change a finding's verdict, in their order. */
 import {
   type Adjustment,
   type Finding,
@@ -46,7 +47,7 @@ const steps: Readonly<Record<VerdictStepId, Step>> = {
       run,
       findings.map((finding) => requireCoverage(run, withMissingEvidence(finding))),
     ),
-  // Unavailability after a fault that the plan does not claim to survive is excused.
+  // Unavailability after a fault that the plan does not require Redis to survive is excused.
   claims: applyClaims,
   // A failure that follows from an excused one, before any recovery, is inconclusive.
   'earlier-damage': (findings, { perFault }) => withEarlierDamage(findings, perFault),

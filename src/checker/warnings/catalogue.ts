@@ -271,7 +271,7 @@ const entries = {
   },
   'joint-group-outage': {
     summary:
-      'a joint group of faults stopped writes until its release, or for longer than a single fault may; the message has the cause',
+      'a joint group of faults stopped writes until it ended, or for longer than a single fault may; the message has the cause',
     fix: {
       summary:
         'If production can lose these pods together, remove the cause, and set --outage-budget so that such an outage fails',
@@ -439,7 +439,7 @@ const entries = {
     },
   },
   'connection-after-release': {
-    summary: "a workload's pods reached the new master only after the silent one was released",
+    summary: "a workload's pods reached the new master only after the silent one came back",
     detect: connectionsAfterRelease,
     fix: {
       summary:

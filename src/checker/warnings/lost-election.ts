@@ -11,7 +11,7 @@ export const lostElection: WarningEntry = {
       const fault = faults.findLast(({ beginUs }) => beginUs <= one.beginUs);
       if (!fault || !one.hadVoters) return [];
       return {
-        message: `In fault ${fault.id}, ${lostElectionText(one)}. That delays a failover by ${formatMs(2 * one.failoverTimeoutMs)}, ${retryText(one)}`,
+        message: `In ${fault.name}, ${lostElectionText(one)}. That delays a failover by ${formatMs(2 * one.failoverTimeoutMs)}, ${retryText(one)}`,
         evidence: [`${one.candidates.join(', ')} stood from ${momentText(one.beginUs)} on`],
       };
     }),

@@ -1,3 +1,4 @@
+/** The default fault. */
 import type { Fault } from '../fault.ts';
 import { aimedMaster } from '../targets.ts';
 import { deleteNeeds, deletePods } from './delete-pods.ts';

@@ -1,4 +1,4 @@
-/** What the image's release does to a set-up that works on others. Each effect has a rule. */
+/** What the image's version does to a set-up that works on others. Each effect has a rule. */
 import { redisConf, sentinelConf } from '../../model/verdict/fix.ts';
 import {
   type ChangedDefault,
@@ -54,7 +54,7 @@ function checkOf(effect: ChangedDefault['effect']): LintRule['check'] {
 
 function whenSure(effect: ChangedDefault['effect']): LintRule['severity'] {
   return {
-    errorWhen: 'the tag pins a release that this tool knows, and the manifests leave no doubt',
+    errorWhen: 'the tag pins a version that this tool knows, and the manifests leave no doubt',
     isError: (server) => metDefault(server, effect)?.isSure === true,
   };
 }
@@ -63,9 +63,9 @@ export const changedDefaultRules: readonly LintRule[] = [
   {
     id: stoppingDefaultRuleId,
     description:
-      "a default of the image's release stops the server: Redis 8.12 demands TLS on the cluster bus, and Valkey 9.2 a writable folder for a Sentinel's file",
+      "a default of the image's version stops the server: Redis 8.12 demands TLS on the cluster bus, and Valkey 9.2 a writable folder for a Sentinel's file",
     severity: whenSure('exit'),
-    fix: { summary: 'Meet the demand of that release, or opt out of it' },
+    fix: { summary: 'Meet the demand of that version, or opt out of it' },
     confirm: '--provider kind --fault noop',
     of: 'both',
     check: checkOf('exit'),
@@ -83,7 +83,7 @@ export const changedDefaultRules: readonly LintRule[] = [
   {
     id: 'acl-drops-transactions',
     description:
-      "the default user lacks rights, and the image's release replays the transactions of its append-only file as that user",
+      "the default user lacks rights, and the image's version replays the transactions of its append-only file as that user",
     severity: 'warning',
     fix: { summary: 'Give the default user every right while it stays off, or upgrade' },
     confirm: '--provider kind --fault rolling-restart',

@@ -141,7 +141,7 @@ export function unknownReleaseNotes(server: Server): readonly string[] {
   if (!image || !isUnknownRelease(image) || !publicRepository(String(server.container.spec.image)))
     return [];
   return [
-    `${image.name} is newer than ${knownUpTo[image.family]}, the last release that this tool knows, so what depends on the version is not judged; a run with --provider kind asks the image itself`,
+    `${image.name} is newer than ${knownUpTo[image.family]}, the last version that this tool knows, so what depends on the version is not judged; a run with --provider kind asks the image itself`,
   ];
 }
 
@@ -150,7 +150,7 @@ export const unknownDirectiveRule: LintRule = {
   description: "the version that the image's tag pins does not know a directive or its value",
   severity: {
     errorWhen:
-      'the release that added the directive is known, or no newer patch release can have it',
+      'the version that added the directive is known, or no newer patch release can have it',
     isError: (server, previous) => firstUnknown(server, previous)?.isSure === true,
   },
   fix: { summary: 'Remove the directive, correct its name, or use a version that knows it' },

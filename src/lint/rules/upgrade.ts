@@ -294,7 +294,7 @@ export const upgradeRules: readonly LintRule[] = [
         if (!isOlder || !hidden.includes('version')) return null;
         return {
           origin: below(server.container.origin, 'image'),
-          message: `${to.name} cannot load the data on claim ${claim} if the old tag has pulled a release with a newer RDB format; ask the running server for its version`,
+          message: `${to.name} cannot load the data on claim ${claim} if the old tag has pulled a version with a newer RDB format; ask the running server for its version`,
         };
       }
       if (hidden.length === 0) return null;

@@ -53,6 +53,12 @@ const writeOutage = {
       ms: orNull(
         number('Longest time allowed without an acknowledged write, ms; null: no budget applies'),
       ),
+      parts: optional(
+        list(
+          object('A term', { name: text('What it is for'), ms: number('Its length, ms') }),
+          'The terms, if the budget is a sum',
+        ),
+      ),
       afterRefusal: optional(
         flag('The time in which the fault itself blocks writes does not count'),
       ),

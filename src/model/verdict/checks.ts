@@ -1,3 +1,4 @@
+/** For each check, what its pass needs and what may excuse its failure. */
 import type { faultClasses } from '../schema/names.ts';
 
 /** What a pass depends on. checker/guards/require-coverage.ts looks for each in the evidence. */
@@ -51,7 +52,7 @@ export interface CheckTraits {
   readonly suspendedBy: readonly (typeof faultClasses)[number][];
   /** Whether the check fails in a set-up that an earlier fault left broken, whatever is broken. */
   readonly followsDamage: boolean;
-  /** Whether a failure is excused after a fault that the plan does not claim to survive. */
+  /** Whether a failure is excused after a fault that the plan does not require Redis to survive. */
   readonly excusedByClaims: boolean;
   /** Whether a failure is excused once the checks of `--must-fail` have failed; never one of data. */
   readonly excusedByPlan: boolean;

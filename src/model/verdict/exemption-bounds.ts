@@ -28,7 +28,7 @@ export const exemptionBounds = {
   'keys-in-use':
     'Only up to half of a sample, or one of fewer than 20 keys, that other clients may have removed',
   'evicted-keys': 'Only as many keys as a server may have evicted; changed values still fail',
-  'unclaimed-loss': 'Only after a fault that the plan does not claim to survive',
+  'unclaimed-loss': 'Only after a fault that the plan does not require Redis to survive',
   'unread-data':
     'Never the canary keys, the load, or the masters of a data set that --data asks for',
   'route-unknown': 'Only a left-out client whose routes cannot be tried or never worked',

@@ -1,3 +1,4 @@
+/** The ways in which a check can fail, as data from which the causes are found. */
 import type { LineSymptom } from '../application/event-lines/symptoms.ts';
 import type { ProbeSymptom } from '../application/probes/symptom.ts';
 import type { RouteSymptom } from '../application/routes.ts';

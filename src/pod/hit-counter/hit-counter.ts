@@ -1,3 +1,4 @@
+/** The built-in app, which takes the load. */
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { UsageError } from '../../model/errors.ts';

@@ -1,3 +1,4 @@
+/** The pod that keeps asking each server for its view of the others. */
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { UsageError } from '../../model/errors.ts';

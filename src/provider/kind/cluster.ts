@@ -1,3 +1,4 @@
+/** Creates and deletes a kind cluster. */
 import { rm } from 'node:fs/promises';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { zoneLabels } from '../../model/kube/placement.ts';

@@ -1,3 +1,4 @@
+/** Gives a LoadBalancer on kind an address that this machine can reach. */
 import type { KubeConnection } from '../../kube/client/connection.ts';
 import { knownResource } from '../../kube/client/read.ts';
 import { resourcePath } from '../../kube/client/resource.ts';

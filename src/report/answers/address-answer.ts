@@ -31,8 +31,7 @@ export function addressAnswer({ faults, checks, warnings }: Report) {
   const check = judged.find(({ verdict }) => verdict === result?.verdict);
   const shown = moved.find(({ id }) => id === check?.faultId) ?? moved[0];
   if (!shown) return null;
-  const among = moved.length > 1 ? ` (one of ${moved.length} moves)` : '';
-  const move = `${shown.target.pod} moved from ${shown.oldIp} to ${shown.newIp}${among}`;
+  const move = `${shown.target.pod} moved from ${shown.oldIp} to ${shown.newIp}`;
   if (!result || !check) return { answer: 'Not judged', tone: 'open', more: move } as const;
   const stale = warnings?.find(({ id }) => id === 'stale-announced-address');
   const caveat = check.verdict === 'pass' && stale ? `, but see ${stale.id}` : '';

@@ -55,6 +55,7 @@ export interface Answer {
   readonly topic: keyof typeof answerLabels;
   readonly label: string;
   readonly answer: string;
+  /** Clauses, the most important first. */
   readonly more: string;
   /** Left out when the answer is neither good nor bad: the target, the outage. */
   readonly tone?: 'good' | 'bad' | 'open';
@@ -116,6 +117,14 @@ export function keyAnswers(report: Report, lastTime: Comparison | null): readonl
     );
 }
 
+const withMethod: readonly Answer['topic'][] = ['outage', 'losses', 'counter', 'address'];
+
+/** A figure with its first clause alone. One that is bad or in doubt keeps all its reasons. */
+export function inShort(one: Answer): Answer {
+  const isPlain = withMethod.includes(one.topic) && (one.tone ?? 'good') === 'good';
+  return isPlain ? { ...one, more: one.more.split('; ')[0] ?? '' } : one;
+}
+
 /** An answer in one line. A total, as in `45 lost of 1,262`, continues the answer without a colon. */
 export function answerText({ answer, more }: Pick<Answer, 'answer' | 'more'>): string {
   if (answer === '') return more;
@@ -166,7 +175,7 @@ function unclaimedText({ checks, faults: records, plan: { faults } }: Report): s
   const needed = faultClasses.filter((one) => tried.includes(one) || faults.claims.includes(one));
   const unclaimed = needed.filter((one) => !faults.claims.includes(one));
   return unclaimed.length > 0 && checks.some((one) => one.expectedRed && !one.asPlanned)
-    ? ` (faults of class ${unclaimed.join(' or ')} are not claimed; to make them count, pass --claims ${needed.join()})`
+    ? ` (faults of class ${unclaimed.join(' or ')} are not required; to make them count, pass --claims ${needed.join()})`
     : '';
 }
 
@@ -238,13 +247,13 @@ function writeOutage(report: Report): AnswerBody {
     answer: markedText(`${rto.atLeast === null ? '' : 'At least '}${formatMs(rto.ms)}`, rto.mark),
     ...(!outageDecided(report.checks) && { tone: 'open' }),
     more: [
+      ...outageCaveats(report, rto),
       ...bothOutages(report),
+      ...withoutElection(report),
       ...gapTexts(groupOfRto(report).report, rto),
       ...markTexts(report, rto),
-      ...outageCaveats(report, rto),
       outcome,
       ...(rto.heldMs === null && rto.atLeast !== 'never-ended' ? holdTexts(report) : []),
-      ...withoutElection(report),
     ].join('; '),
   };
 }
@@ -253,9 +262,7 @@ function writeOutage(report: Report): AnswerBody {
 function gapTexts({ operations }: Report, { ms }: Rto): readonly string[] {
   return formatMs(operations.longestOutageMs ?? 0) === formatMs(ms)
     ? budgetTexts(operations)
-    : [
-        'including the time in which writes were acknowledged and then lost, which no budget counts',
-      ];
+    : ['including the time in which writes were acknowledged and then lost'];
 }
 
 /** Where the deletions needed no election, they say nothing of what a sudden loss costs. */
@@ -283,11 +290,10 @@ function withoutElection({ verdict, faults, checks }: Report): readonly string[]
     !fault.handover &&
     traitsOf(fault).takeover !== 'commanded';
   if (faults.some(({ name }) => name === upgradeFault))
-    return ["the old pods' hooks decide this outage, and not the new ones"];
+    return ["in the rollout, where the old pods' hooks run"];
   if (verdict !== 'pass') return [];
-  const aborted = abortedElections(faults).map(({ id }) => id);
-  if (aborted.length > 0)
-    return [`an election began in ${aborted.join(', ')} and was aborted, so it promoted nobody`];
+  if (abortedElections(faults).length > 0)
+    return ['an election began and was aborted, so it promoted nobody'];
   if (faults.some(isElected)) return [];
   const [slowest] = faults
     .flatMap(({ predictedMs }) => predictedMs ?? [])
@@ -298,17 +304,18 @@ function withoutElection({ verdict, faults, checks }: Report): readonly string[]
     : 'no election took place';
   if (!slowest) return faults.some(({ handover }) => handover) ? [none] : [];
   return [
-    `${none}; if one succeeds, the set-up's timers predict ${formatMs(slowest.lowMs)} to ${formatMs(slowest.highMs)} for a lost node`,
+    `${none}, and the set-up's timers predict ${formatMs(slowest.lowMs)} to ${formatMs(slowest.highMs)} for a lost node`,
   ];
 }
 
 function budgetTexts({ outageBudget }: Report['operations']): readonly string[] {
   if (!outageBudget) return [];
-  const { ms, afterRefusal, countedMs } = outageBudget;
+  const { ms, afterRefusal, countedMs, parts } = outageBudget;
   if (ms === null) return ['no budget for this fault'];
-  if (countedMs !== undefined)
-    return [`budget ${formatMs(ms)} for the ${formatMs(countedMs)} outside the hold`];
-  return [`budget ${formatMs(ms)}${afterRefusal ? ' once the fault lets writes through' : ''}`];
+  const terms = parts?.map((part) => `${formatMs(part.ms)} ${part.name}`).join(' + ');
+  const budget = `budget ${formatMs(ms)}${terms ? ` (${terms})` : ''}`;
+  if (countedMs !== undefined) return [`${budget} for the ${formatMs(countedMs)} outside the hold`];
+  return [`${budget}${afterRefusal ? ' once the fault lets writes through' : ''}`];
 }
 
 function markTexts(report: Report, { mark }: Rto): readonly string[] {
@@ -327,7 +334,6 @@ function plainRestartHint({ faults }: Report): string {
 }
 
 function outageCaveats(report: Report, { atLeast, heldMs }: Rto): readonly string[] {
-  const hint = plainRestartHint(report);
   return [
     ...(atLeast === 'never-ended' ? ['writes had not resumed when the load ended'] : []),
     ...(atLeast === 'unplaced-losses'
@@ -335,7 +341,7 @@ function outageCaveats(report: Report, { atLeast, heldMs }: Rto): readonly strin
       : []),
     ...(heldMs === null
       ? []
-      : [`the run itself held the fault for ${formatMs(heldMs)} of it${hint}`]),
+      : [`the test itself caused ${formatMs(heldMs)} of it${plainRestartHint(report)}`]),
   ];
 }
 

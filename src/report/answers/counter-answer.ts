@@ -28,14 +28,10 @@ export function counterAnswer(
   faults: readonly FaultRecord[],
   hasLoss: boolean,
 ): ReturnType<typeof counterText> | null {
-  const all = faults.flatMap(({ id, counter }) => (counter ? { id, ...counter } : []));
+  const all = faults.flatMap(({ counter }) => counter ?? []);
   const shown = all.find(({ before, after }) => after.value <= before.value) ?? all[0];
   if (!shown) return null;
   const { answer, more: turn } = counterText(shown, !hasLoss);
   const hidesLoss = hasLoss && shown.after.value > shown.before.value;
-  const more = hidesLoss ? `${turn}; these two values do not show the loss` : turn;
-  return {
-    answer,
-    more: faults.some(({ id }) => id !== shown.id) ? `${more} (${shown.id})` : more,
-  };
+  return { answer, more: hidesLoss ? `${turn}, which does not show the loss` : turn };
 }

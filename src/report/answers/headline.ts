@@ -53,7 +53,7 @@ function stayedDownText({ checks, faults, operations }: Report): string | null {
       ({ id, mode }) => mode === 'unrecovered' && excused.some((one) => one.faultId === id),
     );
   return isDown && excused.length > 0
-    ? 'the set-up did not recover, which the plan does not claim for this fault'
+    ? 'the set-up did not recover, which the plan does not require for this fault'
     : null;
 }
 

@@ -20,10 +20,9 @@ export function attemptGroups(report: Report): readonly AttemptGroup[] {
   if (!report.attempts) return [{ report }];
   const { marks, marked } = report.attempts;
   const ids = marks.map(({ faultId }) => faultId);
-  const which = ids.length > 3 ? `one of ${ids.length} attempts` : ids.join(' or ');
   const mark = marks.every(({ stalled }) => stalled)
-    ? { label: 'host stalled', text: `a stall in ${which} may have lengthened it` }
-    : { label: 'undecided', text: `it is from ${which}, which was undecided` };
+    ? { label: 'host stalled', text: 'a stall of the host may have lengthened it' }
+    : { label: 'undecided', text: 'it is from an attempt that was undecided' };
   return [
     { report: unmarkedPart(report) },
     { report: partOf(report, marked, (id) => ids.includes(id)), mark },

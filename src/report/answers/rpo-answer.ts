@@ -136,15 +136,11 @@ function incrementsLost(report: Report): Rpo {
       : o.generators?.unreported
         ? `no loss showed among ${amount(o.ok)} acknowledged writes, but a lost generator left ${amount(o.generators.unreported)} requests unreported`
         : `the counter's total covers all ${amount(o.ok)} acknowledged writes, but without a ledger other increments can hide a loss`;
-    const passed = checks.some(({ isRace }: Finding) => isRace)
-      ? '; that is chance, because the race is open'
-      : lost.exact && continuity?.verdict === 'pass'
-        ? `; ${continuity.id} passed`
-        : '';
+    const luck = checks.some(({ isRace }: Finding) => isRace) ? ', but only by chance' : '';
     return {
       answer: lost.exact ? 'None' : 'None proven',
       tone: o.duplicate === 0 ? 'good' : 'bad',
-      more: `${kept}${twice || passed}`,
+      more: `${kept}${twice || luck}`,
     };
   }
   const count = `${lost.exact ? '' : 'At least '}${amount(o.lost)}`;

@@ -133,7 +133,7 @@ function numbered(): (name: string) => string {
 function row(finding: Finding, anchor: string, fault: string | null): Markup {
   const { id, verdict, expectedRed, asPlanned, expected, observed, evidence, why, note } = finding;
   const mark = expectedRed
-    ? `expected failure (${asPlanned ? 'planned' : 'not claimed'})`
+    ? `expected failure (${asPlanned ? 'planned' : 'not required'})`
     : marks[verdict];
   const lines = [...evidence, ...diagnosticLines(seenOf(finding))].map((line) => html`${line}\n`);
   const changes = adjustmentLines(finding).map(

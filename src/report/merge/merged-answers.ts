@@ -49,7 +49,7 @@ function writeOutage({ runs }: MergedReport): Pick<Answer, 'answer' | 'more'> {
     ...(open > 0 ? [`writes never resumed in ${plural(open, 'run')}`] : []),
     ...(longest.heldMs === null
       ? []
-      : [`the run itself held the fault for ${formatMs(longest.heldMs)} of it`]),
+      : [`the test itself caused ${formatMs(longest.heldMs)} of it`]),
     ...(undecided > 0 ? [doubt] : []),
   ];
   const isBound = rtos.some(({ atLeast }) => atLeast !== null);

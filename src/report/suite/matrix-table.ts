@@ -46,7 +46,7 @@ export function cellText(all: readonly MatrixRun[]): CellText {
   );
   return {
     tone: isClaimed ? (worst ?? (runs.some(hasLoss) ? 'lossy' : 'pass')) : 'plain',
-    counts: `${counts.flat().join(', ')}${isClaimed ? '' : ' (not claimed)'}`,
+    counts: `${counts.flat().join(', ')}${isClaimed ? '' : ' (not required)'}`,
     failure: first ? [others.length > 0 ? `${first} +${others.length}` : first] : [],
     losses: lossLines(runs),
     outages: outageLines(runs),

@@ -50,7 +50,7 @@ export const hasLoss = ({ figures }: Pick<SuiteRow, 'figures'>) =>
   Boolean(figures?.lost || figures?.otherKeysLost);
 
 export function outcomeText(row: SuiteRow): string {
-  return `${outcomeNames[row.outcome]}${isExcused(row) ? ' (not claimed)' : ''}`;
+  return `${outcomeNames[row.outcome]}${isExcused(row) ? ' (not required)' : ''}`;
 }
 
 /** The cells of the last three columns. */
@@ -79,7 +79,7 @@ function lostText({ lost, lostExact, otherKeysLost }: RowFigures): string {
   return otherKeysLost ? `${count}; other keys lost` : count;
 }
 
-/** `6 passed, 1 failed (not claimed), 3 skipped`. */
+/** `6 passed, 1 failed (not required), 3 skipped`. */
 export function countsText({ rows, suite }: SuiteReport): string {
   const counts = [...Map.groupBy(rows, outcomeText)].map(([name, all]) => `${all.length} ${name}`);
   // The verdict leaves these rows out, and the set-up would need a manual repair.
@@ -119,7 +119,7 @@ function partLines({ part, merged }: SuiteHead): readonly string[] {
 function inferenceLines(suite: SuiteReport['suite']): readonly string[] {
   return (suite.inferredClaims ?? []).map(
     (claim) =>
-      `The claim ${claim} is inferred, because every server saves to a PersistentVolumeClaim; to accept a failure in that class, write claims: [one-pod].`,
+      `Redis is required to survive faults of class ${claim}, because every server saves to a PersistentVolumeClaim; to accept a failure in that class, write claims: [one-pod].`,
   );
 }
 
@@ -146,13 +146,13 @@ export function contextLines({ environment, suite, rows }: SuiteReport): readonl
     ...rows.flatMap(({ id, ranAgain }) => (ranAgain ? ranAgainText(id, ranAgain) : [])),
     ...(unclaimed.length > 0
       ? [
-          `Faults of class ${unclaimed.join(' or ')} are not claimed; to make them count, pass --claims ${classes.join()}.`,
+          `Faults of class ${unclaimed.join(' or ')} are not required; to make them count, pass --claims ${classes.join()}.`,
         ]
       : []),
     ...failed.map((id) => `${id} counts only if --claims has every class, or --only names it.`),
     ...rows.flatMap((row) =>
       !row.claimed && row.decides && row.outcome === 'fail'
-        ? `${row.id} is not claimed (--claims), but no claim excuses this failure.`
+        ? `${row.id} is not required (--claims), but nothing excuses this failure.`
         : [],
     ),
   ];
@@ -224,7 +224,7 @@ export function suiteLines(
   ];
   const answer = [
     ...labelled(
-      `${verdictText(verdict.toUpperCase(), reserved)}${reserved === null ? '  ' : '; rows: '}`,
+      `${verdictText(verdict.toUpperCase(), reserved)}${reserved === null ? '  ' : '; faults: '}`,
       countsText(report),
       { tone: reserved === null ? verdictTones[verdict] : 'open' },
     ),

@@ -224,7 +224,7 @@ export function buildSuite({ tool, suite, results, errors }: SuiteInput): SuiteR
     verdict: isUntested
       ? 'inconclusive'
       : (ranked.find(([, lines]) => lines.length > 0)?.[0] ?? 'pass'),
-    reasons: isUntested ? ['no fault that the set-up claims to survive was run'] : reasons,
+    reasons: isUntested ? ['no fault that the set-up must survive was run'] : reasons,
     ...(errors.length + why('error').length > 0 && { errors }),
     rows,
     warnings: warningsOf(results),

@@ -10,7 +10,7 @@ import {
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import type { Report } from '../../model/report.ts';
 import { lostWrites } from '../compare/figures.ts';
-import { outcomeName } from './fault-text.ts';
+import { faultsText, outcomeName } from './fault-text.ts';
 
 /** A longer campaign is summed up by its statistics. */
 const maxListedFaults = 12;
@@ -22,16 +22,16 @@ function listedFaults({ faultList, faults }: Report): readonly FaultRecord[] {
   return isSequence && faults.length <= maxListedFaults ? faults : [];
 }
 
-function holdText({ name, hold, return: returned }: FaultRecord): string {
-  if (returned?.aim) return ', aimed at the election';
-  return name === defaultFault && hold === 'none' ? ', without a hold' : '';
+function returnText({ name, hold, return: returned }: FaultRecord): string {
+  if (returned?.aim) return ' and let back during the election';
+  return name === defaultFault && hold === 'none' ? ' and let back at once' : '';
 }
 
 /** One line for each fault of a sequence with a crash; none for another run. */
 export function sequenceLines(report: Report): readonly string[] {
   return listedFaults(report).map(
     (one) =>
-      `${one.id} ${one.name} of ${one.target.pod}${holdText(one)}: ${one.verdict ?? 'not judged'}, ${outcomeName(one)}`,
+      `${faultsText([[one]])}${returnText(one)}: ${one.verdict ?? 'not judged'}, ${outcomeName(one)}`,
   );
 }
 

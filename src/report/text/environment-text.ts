@@ -3,14 +3,15 @@ import { formatBytes } from '../../model/size.ts';
 import { plural } from './plural.ts';
 
 /** `cluster on kind, Redis 7.4.1, Kubernetes v1.33.1`, without what the run never found out. */
-export function environmentText(report: Report): string {
+export function environmentText(report: Report, form: 'short' | 'whole' = 'whole'): string {
+  const isWhole = form === 'whole';
   const { kubernetes, redisService } = report.environment;
   return [
     serversText(report),
-    known(kubernetes) ? `Kubernetes ${kubernetes}` : '',
+    isWhole && known(kubernetes) ? `Kubernetes ${kubernetes}` : '',
     confinementText(report),
-    redisService ? `load through Service ${redisService.name}` : '',
-    dataText(report),
+    isWhole && redisService ? `load through Service ${redisService.name}` : '',
+    isWhole ? dataText(report) : dataText(report).split(' (')[0],
     generatorsText(report),
   ]
     .filter((part) => part !== '')

@@ -119,7 +119,7 @@ export function faultsText(faults: readonly (readonly FaultRecord[])[]): string 
   );
   const zones = zonesText(faults.flat());
   const where = zones === null ? '' : ` (${zones})`;
-  if (kinds.size > fewKinds) return `${faults.length} faults of ${kinds.size} kinds${where}`;
+  if (kinds.size > fewKinds) return `${faults.length} faults injected${where}`;
   if (kinds.size === faults.length) return faults.map(faultText).join('; ');
   const [role, ...more] = new Set(faults.flat().map(({ target }) => target.role));
   const who = role !== undefined && more.length === 0 ? roles[role] : 'Pods';
@@ -149,7 +149,7 @@ export function countedOutcomes(faults: readonly FaultRecord[]): string {
   const clauses = [...Map.groupBy(faults, outcomeClause)].map(
     ([clause, { length }]) => `${length} ${length === 1 ? clause.replace('were', 'was') : clause}`,
   );
-  return `of ${plural(faults.length, 'target')}, ${clauses.join(' and ')}`;
+  return `of ${plural(faults.length, 'target')}, ${clauses.join(clauses.length > 2 ? ', ' : ' and ')}`;
 }
 
 /** `master of slots 0-5460`, `a replica`: the role of a target. */

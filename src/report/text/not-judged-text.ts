@@ -13,7 +13,8 @@ function subjectName({ subject: { kind, name } }: NotJudged): string {
 /** Names the faults only where the subject was judged in others. */
 function reasonText({ reason, faultIds }: NotJudged, faults: Report['faults']): string {
   const isPartial = faultIds.length > 0 && faults.some(({ id }) => !faultIds.includes(id));
-  return isPartial ? `in ${firstFew(faultIds, maxNames)}: ${reason}` : reason;
+  const names = new Set(faults.flatMap(({ id, name }) => (faultIds.includes(id) ? name : [])));
+  return isPartial ? `in ${firstFew([...names], maxNames)}: ${reason}` : reason;
 }
 
 /**

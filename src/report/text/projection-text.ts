@@ -44,7 +44,7 @@ function fullSyncLines({ faults }: Report): readonly string[] {
   const { master, count } = first.fullSyncs;
   const others = [...new Set(synced.map(({ id }) => id))].slice(1);
   return [
-    `${first.target.pod} returned as a replica in ${first.id}, and its master ${master} served ${quantity(count, 'full sync')} (INFO sync_full), which copies all its data${others.length > 0 ? `; likewise in ${quantity(others.length, 'other fault')}` : ''}`,
+    `${first.target.pod} returned as a replica, and its master ${master} served ${quantity(count, 'full sync')} (INFO sync_full), which copies all its data${others.length > 0 ? `; likewise in ${quantity(others.length, 'other fault')}` : ''}`,
   ];
 }
 

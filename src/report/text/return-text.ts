@@ -4,6 +4,7 @@ import { defaultFault, type FaultRecord } from '../../model/fault.ts';
 import { firstAttemptOf } from '../../model/fault-step.ts';
 import type { Report } from '../../model/report.ts';
 import { returnTimes } from '../../model/schema/names.ts';
+import { firstFew } from '../../model/text/quantity.ts';
 
 type Faults = Report['faults'];
 
@@ -67,16 +68,16 @@ export function abortedElections(faults: Faults): Faults {
 }
 
 export function killReturnLines(faults: Faults): readonly string[] {
-  const returns = faults.flatMap(({ id, name, return: one }) =>
-    one && name !== defaultFault ? { id, ...one } : [],
+  const returns = faults.flatMap(({ name, return: one }) =>
+    one && name !== defaultFault ? one : [],
   );
   const stages = Map.groupBy(returns, ({ when, planned = when }) => {
     const stage = when === 'before-election' ? 'before any election' : when.replace('-', ' the ');
     return planned === when ? stage : `${stage}, although the step has return: ${planned}`;
   });
   const lines = [...stages].map(([stage, same]) => {
-    const times = same.slice(0, 3).map(({ id, afterMs }) => `${id} after ${formatMs(afterMs)}`);
-    return `the master returned ${stage} (${times.join(', ')}${same.length > 3 ? ', …' : ''})`;
+    const times = same.map(({ afterMs }) => formatMs(afterMs));
+    return `the master returned ${stage} (after ${firstFew(times, 3)})`;
   });
   const untried = returnTimes.filter((time) => !returns.some(({ when }) => when === time));
   const next = untried.find((time) => time === 'during-election') ?? untried[0];

@@ -18,6 +18,8 @@ export function statisticsLines(
 
 /** With fewer trials the upper bound of a rate is above 10 %, and reads like a finding. */
 const minTrialsForBound = 30;
+/** With fewer, no bound or percentile says anything. */
+const minSamples = 5;
 
 function rates({ red, lossy }: FailoverStatistics): readonly (readonly [string, Proportion])[] {
   return [
@@ -36,7 +38,7 @@ export const detailsTitle = 'Stage durations and confidence bounds';
 export function detailLines(statistics: FailoverStatistics): readonly string[] {
   const { stages = [], confidence } = statistics;
   const bounds = rates(statistics)
-    .filter(([, { of }]) => of > 0)
+    .filter(([, { of }]) => of >= minSamples)
     .map(([what, rate]) => `true rate of faults that ${what}: ${boundText(rate, confidence)}`);
   return [...stages.map(stageLine), ...bounds];
 }
@@ -63,11 +65,9 @@ export function failoverLines(
       hasFailedClient && rate === statistics.red ? ', not counting the failed clients' : '';
     return `${count} of ${faultsText(failovers)} ${what}${scope}${undecided}${bound}`;
   });
-  if (outageMs.max === null) return counts;
-  return [
-    ...counts,
-    `write outage per ${statistics.untimed ? 'decided ' : ''}fault: p50 ${quantileText(outageMs.p50)}${p95Text(outageMs.p95)}, max ${formatMs(outageMs.max)}`,
-  ];
+  if (outageMs.max === null || failovers < minSamples) return counts;
+  const spread = `p50 ${quantileText(outageMs.p50)}${p95Text(outageMs.p95)}, max ${formatMs(outageMs.max)}`;
+  return [...counts, `write outage per ${statistics.untimed ? 'decided ' : ''}fault: ${spread}`];
 }
 
 function undecidedText(count: number, superseded: number): string {

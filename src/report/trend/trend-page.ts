@@ -87,7 +87,7 @@ function latestNote({ nights }: Trend, series: Series): string {
     moved ? `Last moved on ${moved}` : tooFewText(series) ? 'Too few nights' : 'Nothing moved',
     ...(unconfirmed.length > 0 ? ['this night is far worse, but not confirmed yet'] : []),
     ...(last === nights.at(-1) ? [] : [`last run on ${last}`]),
-    ...(series.claimed ? [] : ['not claimed']),
+    ...(series.claimed ? [] : ['not required']),
   ].join('; ');
 }
 
@@ -131,7 +131,7 @@ function seriesSection(series: Series, number: number, latest: number): Markup {
   const [open, all] = [shownNights(series, openNights), shownNights(series, latest)];
   const isWhole = all.length === series.nights.length;
   const tooFew = tooFewText(series);
-  return html`<section id="series-${number}"><h2>${series.name}${series.claimed ? '' : ' (not claimed)'}</h2>
+  return html`<section id="series-${number}"><h2>${series.name}${series.claimed ? '' : ' (not required)'}</h2>
 ${tooFew ? html`<p class="dim">${tooFew}.</p>` : nothing}
 ${nights.length > 1 ? html`<div class="charts">${series.figures.map((figure) => chart(figure, nights))}</div>${number === 1 ? legend : nothing}` : nothing}
 ${all.length > open.length ? html`<p class="caption">The latest ${openNights} nights, and every move</p>` : nothing}

@@ -73,7 +73,7 @@ export function trendMarkdown(trend: Trend): string {
   );
   const all = isSeveral ? ['series', ...heads] : heads;
   const about = trend.series.map((series) =>
-    [series.name, ...(series.claimed ? [] : ['Not claimed']), tooFewText(series) ?? []]
+    [series.name, ...(series.claimed ? [] : ['Not required']), tooFewText(series) ?? []]
       .flat()
       .join('. '),
   );
@@ -105,7 +105,7 @@ export function trendText(trend: Trend, reportDir: string, quiet = false): strin
     ]);
     return [
       '',
-      `${series.name}${series.claimed ? '' : ' (not claimed)'}`,
+      `${series.name}${series.claimed ? '' : ' (not required)'}`,
       ...[tooFewText(series) ?? []].flat().map((text) => `  ${text}`),
       ...terminalTable(headsOf(columns), rows, '  '),
     ];

@@ -211,7 +211,7 @@ function movesText({ series, nights, regressed }: Trend): string {
 export function latestText({ series, nights, regressed }: Trend): string {
   const runs = series.flatMap(({ nights: own }) =>
     (own.find(({ name }) => name === nights.at(-1))?.runs ?? []).map(({ verdict, decides }) =>
-      decides || verdict === 'pass' ? verdict : `${verdict} (not claimed)`,
+      decides || verdict === 'pass' ? verdict : `${verdict} (not required)`,
     ),
   );
   const counts = [...Map.groupBy(runs, (verdict) => verdict)].map(

@@ -1,3 +1,4 @@
+/** Reads the counters and their ledgers after the load has stopped. */
 import { neverStarts } from '../../expectations/never-starts.ts';
 import { DeadlineError, describeError, InfrastructureError } from '../../model/errors.ts';
 import type { AskReply } from '../../pod/observer/observer-protocol.ts';

@@ -1,3 +1,4 @@
+/** Goes through the run's faults, and waits for the recovery after each. */
 import { loadCheckerFor } from '../../checker/loads/catalogue.ts';
 import { traitsOf } from '../../fault/catalogue.ts';
 import { randomOfFault } from '../../fault/draw.ts';

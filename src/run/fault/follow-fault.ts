@@ -1,3 +1,4 @@
+/** Follows one fault from its injection to the return of its target. */
 import { attemptId } from '../../model/event/fault.ts';
 import type { PhaseName } from '../../model/event/lifecycle.ts';
 import { overlappingNumbers } from '../../model/fault-step.ts';

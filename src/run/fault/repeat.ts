@@ -108,7 +108,9 @@ export async function repeatMissedReturn(
     const id = attemptId(recorder.events, number);
     if (attemptOf(id) >= maxAims || !(await askChecker(context, 'hasMissedReturn', id))) return;
     if ((await repeats.obstacle()) !== null || (await hasFailedSoFar(context))) return;
-    progress.say(`${id} missed the election: attempt ${attemptOf(id) + 1} of ${maxAims}`);
+    progress.say(
+      `the pod did not return during the election: try ${attemptOf(id) + 1} of ${maxAims}`,
+    );
     recordRepeat(context, number);
     await repeats.failover(number);
   }

@@ -1,3 +1,4 @@
+/** Starts and stops the load, and records each request in the history. */
 import { loadNeeds } from '../../expectations/load-needs.ts';
 import { budgetSlackMs } from '../../expectations/outage-budget.ts';
 import { traitsOf } from '../../fault/catalogue.ts';

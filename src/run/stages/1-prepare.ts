@@ -1,3 +1,4 @@
+/** The first stage: renders and checks the set-up, and touches nothing. */
 import type { Plan } from '../../model/plan.ts';
 import { serversIn } from '../../source/parts/redis-service.ts';
 import type { Setup } from '../../source/setup.ts';

@@ -1,3 +1,4 @@
+/** The second stage: opens a provider, and runs the scenario on it. */
 import { freshInstall } from '../../checker/upgrade-facts.ts';
 import type { KubeObject } from '../../model/kube/kube-object.ts';
 import type { Plan, ProviderName } from '../../model/plan.ts';

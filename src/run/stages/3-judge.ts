@@ -1,3 +1,4 @@
+/** The third stage: hands the recorded evidence to the checker. */
 import {
   type Evaluation,
   type JoinedEvidence,

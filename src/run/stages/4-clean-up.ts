@@ -1,3 +1,4 @@
+/** The fourth stage: undoes what the run did. */
 import { describeError } from '../../model/errors.ts';
 import type { Provider } from '../../provider/provider.ts';
 import type { Records } from '../evidence/records.ts';

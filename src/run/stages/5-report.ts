@@ -1,3 +1,4 @@
+/** The last stage: finds the place of each fix, and builds the report. */
 import { describeError, UsageError } from '../../model/errors.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { type Patch, patchFor } from '../../patch/patch.ts';

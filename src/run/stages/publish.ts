@@ -1,3 +1,4 @@
+/** Writes the report folder. */
 import { cpus } from 'node:os';
 import type { Evaluation } from '../../checker/evaluate.ts';
 import { WriteError } from '../../model/errors.ts';

@@ -1,3 +1,4 @@
+/** The journal of undos, which lets `clean` finish after a killed run. */
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { WriteError } from '../../model/errors.ts';

@@ -19,10 +19,10 @@ export function announceFaults(context: TopologyContext): Disposable {
   /** When each fault began. Faults that overlap count as one. */
   const beginsUs: number[] = [];
   const headingOf = (id: string, number: number, atUs: number): string => {
-    if (isMove(id)) return `fault ${id}, which moves the master to the pod that rolls first`;
+    if (isMove(id)) return 'a deletion that moves the master to the pod that rolls first';
     const { minutes = null } = plan.faults;
     const length = leastFaults(faultListOf(plan, context.topology, recorder.events));
-    const title = `fault ${firstAttemptOf(id)}${minutes === null ? ` (of ${length})` : ''}`;
+    const title = `fault ${number}${minutes === null ? ` of ${length}` : ''}`;
     if (stepOfNumber(plan.faults, number).overlap) return title;
     beginsUs.push(atUs);
     const eachMs = (nth: number): number => usualMs(beginsUs) ?? predictedMs(context, nth);

@@ -1,3 +1,4 @@
+/** Records what the run sees. */
 import type { EventBody, RunEvent } from '../../model/event.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { NdjsonWriter } from '../../platform/ndjson/writer.ts';

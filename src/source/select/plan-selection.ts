@@ -18,6 +18,7 @@ import { defaultAppService, hasUpgrade, isShipped, type Plan } from '../../model
 import { isUsersCluster } from '../../model/provider-traits.ts';
 import { type Remark, remarksOfKind } from '../../model/remark.ts';
 import { notTestedPrefix } from '../../model/report.ts';
+import { firstFew } from '../../model/text/quantity.ts';
 import { closestName } from '../../model/text/suggestion.ts';
 import { markedPart } from '../parts/redis-service.ts';
 import { probedObjects } from '../probe-targets.ts';
@@ -119,7 +120,7 @@ export function selectForPlan(
     },
     leftOut,
     remarks: [
-      ...(onlyRedis && !isSame
+      ...(onlyRedis && !isSame && leftOut.length > 0
         ? [`a test of Redis alone leaves out${label} ${spareText(leftOut)}`]
         : []),
       ...(onlyRedis ? selection.remarks : []),
@@ -319,7 +320,8 @@ function leftOutText(leftOut: readonly KubeObject[]): string {
   const ordered = leftOut.toSorted((a, b) => Number(isWorkload(b)) - Number(isWorkload(a)));
   const kinds = [...Map.groupBy(ordered, ({ kind }) => kind)].map(
     ([kind, group]) =>
-      `${kind} ${[...new Set(group.map(({ metadata }) => metadata.name))].join(', ')}`,
+      `${kind} ${firstFew([...new Set(group.map(({ metadata }) => metadata.name))], 4)}`,
   );
-  return `${kinds.join('; ')} (setup.include or --include brings one back)`;
+  const more = kinds.length > 5 ? `; and ${kinds.length - 5} more kinds` : '';
+  return `${kinds.slice(0, 5).join('; ')}${more} (setup.include or --include brings one back)`;
 }

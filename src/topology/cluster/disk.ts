@@ -1,3 +1,4 @@
+/** The part of `ip-rewrite` that reads nodes.conf. */
 import type { SnapshotEvent } from '../../model/event/fault.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { livePods } from '../state.ts';

@@ -1,3 +1,4 @@
+/** What must be true of a healthy Redis Cluster at any instant. */
 import type { ClusterViolation } from '../../model/verdict/violation.ts';
 import type { ServerView, SlotRange } from '../../model/view.ts';
 import { presenceViolations } from '../presence.ts';

@@ -114,7 +114,7 @@ test.each<Row>([
     rolling,
     rolling.replace('  name: redis\n', '$&  annotations: {team: shop}\n'),
     0,
-    'the base fails these checks, so they cannot get worse',
+    'the base fails these checks too, so they do not block',
   ],
 ])('%s', { tags: 'nightly' }, expectSame);
 
@@ -122,9 +122,14 @@ test("the manual's parallel jobs for GitLab credit a repair", { tags: 'nightly' 
   using _slot = await takeRunSlot('few');
   using workspace = openWorkspace();
   const { dir } = workspace;
-  const locked = redis.replace('--dir', '--requirepass, walrus-tusk, $&');
+  const locked = redis
+    .replace('--dir', '--requirepass, walrus-tusk, $&')
+    .replace('redis-cli', '$& -a walrus-tusk');
   writeFileSync(join(dir, 'redis-chaos.yaml'), plan);
-  writeFileSync(join(dir, 'all.yaml'), locked.replace('--dir', '--min-replicas-to-write, "1", $&'));
+  writeFileSync(
+    join(dir, 'all.yaml'),
+    locked.replace('ping | grep -q PONG', 'dbsize | grep -qx 0'),
+  );
   commitAsMain(dir);
   writeFileSync(join(dir, 'all.yaml'), locked);
   const user = ['-c', 'user.name=test', '-c', 'user.email=test@localhost'];

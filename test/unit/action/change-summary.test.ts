@@ -24,7 +24,7 @@ test.skipIf(!hasHelm)('a blocked change names the changed value and its line', a
     { 'prod.yaml': 'other: 20Gi\nsize: 20Gi\n' },
   );
   expect(summary.match(/^#.*/gm)).toEqual([
-    '## ❌ Fail: Blocked, because lint finds that this change harms the running set-up.',
+    '## ❌ Fail: Blocked, because lint finds that deploying this change would harm the Redis that is running or its clients.',
     '### How to proceed',
     '### What changed',
     '### Why',

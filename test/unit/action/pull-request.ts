@@ -9,9 +9,9 @@ import { stepContext } from '../../../src/action/run-step.ts';
 import type { RunEvent } from '../../../src/model/event.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Report } from '../../../src/model/report.ts';
-import type { Order } from '../../../src/run/jobs/job.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
-import { kindOf, runnerWith, writeEvents } from '../run/jobs/scripted-jobs.ts';
+import type { Order } from '../../../src/trials/jobs/job.ts';
+import { kindOf, runnerWith, writeEvents } from '../trials/jobs/scripted-jobs.ts';
 import { reportOf } from './report.ts';
 import { openRunner } from './runner.ts';
 

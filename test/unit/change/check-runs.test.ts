@@ -24,7 +24,7 @@ import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 import { releasedFiles, shapeOf } from '../cli/released-fixture.ts';
 import { decidedButStalled, stalledHost } from '../report/busy-host.ts';
-import { calmContext, kindOf, runnerWith, writeEvents } from '../run/jobs/scripted-jobs.ts';
+import { calmContext, kindOf, runnerWith, writeEvents } from '../trials/jobs/scripted-jobs.ts';
 
 /** Goal: the check blames only the change, whichever run ends first, and leaves one page with its answer. */
 
@@ -552,7 +552,7 @@ describe('a step behind an old failure', () => {
     const unformed = { ...outcome({ id: 'topology-formed' }), faults: [] };
     const { kinds } = await check({ ...hidden, control: [unformed] });
     expect(kinds).not.toContain('only');
-    expect(read('report/comment.md')).toContain('nothing can block in master-delete; process-kill');
+    expect(read('report/comment.md')).toContain('master-delete; process-kill');
   });
 });
 

@@ -79,3 +79,12 @@ test('a script is one row with its count of lines, beside the settings that chan
     expect.stringMatching(/^data.start.sh: 2 lines changed, at /),
   ]);
 });
+
+test("a script's line with a password is counted with the others", async () => {
+  const [base, head] = [1, 2].map((number) =>
+    source(`export REDIS_PASSWORD=walrus-tusk-${number}\ntrue\nsleep ${number}`),
+  );
+  expect(differenceTexts(await differencesOf(base, head, [[], []]))).toEqual([
+    expect.stringMatching(/^data.start.sh: 2 lines changed, at /),
+  ]);
+});

@@ -12,7 +12,7 @@ import { crashStep, sentinelStep } from '../../../src/model/fault-step.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
-import { calmContext, runnerWith, writeEvents } from '../run/jobs/scripted-jobs.ts';
+import { calmContext, runnerWith, writeEvents } from '../trials/jobs/scripted-jobs.ts';
 
 /** Goal: a change to how pods start meets the hard starts, which block only what the base survives. */
 

@@ -13,7 +13,7 @@ import { faultOf, findingOf, reportOf } from '../action/report.ts';
 import { client, tried } from '../checker/applications/tried-routes.ts';
 import { releasedFiles, shapeOf } from '../cli/released-fixture.ts';
 import { decidedButStalled, stalledHost } from '../report/busy-host.ts';
-import { calmContext, runnerWith } from '../run/jobs/scripted-jobs.ts';
+import { calmContext, runnerWith } from '../trials/jobs/scripted-jobs.ts';
 
 /**
  * Goal: `fix --base` objects to each cure by removal before any run, and answers by its runs otherwise.

@@ -10,9 +10,9 @@ import { formatPlan } from '../../../src/plan/format.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
 import { checkPlan } from '../../../src/run/check-plan.ts';
 import { forReplay, replayRemarks } from '../../../src/run/evidence/conditions.ts';
-import { upgradeFromBase } from '../../../src/run/upgrade-from-base.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
 import { scriptsOf } from '../../../src/source/render/command.ts';
+import { upgradeFromBase } from '../../../src/trials/upgrade-from-base.ts';
 import { openWorkspace } from '../../support/run-tool.ts';
 import { commitAsMain } from '../../support/tutorial.ts';
 

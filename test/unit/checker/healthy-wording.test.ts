@@ -14,7 +14,13 @@ describe('a healthy held delete is described', () => {
     expect(evaluation.findings.map(({ id }) => id)).toEqual(healthyWording.map(([id]) => id));
     expect(evaluation.operations).toEqual({
       attempted: 3760,
-      outageBudget: { ms: 13_000 },
+      outageBudget: {
+        ms: 13_000,
+        parts: [
+          { name: 'predicted', ms: 10_000 },
+          { name: 'margin', ms: 3000 },
+        ],
+      },
       ok: 3612,
       rejected: 148,
       indeterminate: 0,

@@ -57,8 +57,8 @@ describe('one verdict of many', () => {
     expect(reasons).toEqual([
       'one-owner: broken. Because',
       'one-owner inconclusive: unclear',
-      'one-owner (expected: not claimed): known',
-      'one-owner (expected: not claimed): excused',
+      'one-owner (expected: not required): known',
+      'one-owner (expected: not required): excused',
       'one-owner: odd',
     ]);
   });

@@ -220,7 +220,7 @@ describe('a cell', () => {
 
   test('marks a row that is not claimed, unless no claim excuses its failure', () => {
     const excused = suite('excused', { partition: { ...failed, verdict: 'pass' } }, false);
-    expect(cell(excused)?.slice(0, 2)).toEqual(['1 of 1 failed (not claimed)', 'no-ghosts']);
+    expect(cell(excused)?.slice(0, 2)).toEqual(['1 of 1 failed (not required)', 'no-ghosts']);
     expect(cell(suite('beyond', { partition: failed }, false))?.[0]).toBe('❌ 1 of 1 failed');
   });
 

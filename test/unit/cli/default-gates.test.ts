@@ -7,9 +7,9 @@ import { readInputs } from '../../../src/action/inputs.ts';
 import { mainStep } from '../../../src/action/main-step.ts';
 import { checkChange, fix, lint } from '../../../src/api.ts';
 import { parseArguments } from '../../../src/cli/arguments.ts';
-import { chooseRows } from '../../../src/run/suite/choice.ts';
-import { readFacts } from '../../../src/run/suite/facts.ts';
 import { planFrom } from '../../../src/source/plan-from.ts';
+import { chooseRows } from '../../../src/trials/suite/choice.ts';
+import { readFacts } from '../../../src/trials/suite/facts.ts';
 import { pullRequest, redis } from '../action/pull-request.ts';
 import { type FakeRunner, openRunner } from '../action/runner.ts';
 

@@ -8,7 +8,7 @@ import type { AssignedRow, StoredPart } from '../../../src/model/suite-part.ts';
 import { exitCodeFor, exitCodes } from '../../../src/model/verdict/verdict.ts';
 import { buildSuite, emptyRow, type RowResult, rowOf } from '../../../src/report/suite/suite.ts';
 import { suiteText } from '../../../src/report/suite/suite-table.ts';
-import { rowsOfPart } from '../../../src/run/suite/parts.ts';
+import { rowsOfPart } from '../../../src/trials/suite/parts.ts';
 import { storedRun } from '../checker/stored/stored-run.ts';
 
 /** Goal: merged parts give what one whole suite gives, and never a pass for less than that. */

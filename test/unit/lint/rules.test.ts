@@ -706,7 +706,7 @@ test.each([
     { runCommand: 'run' },
   );
   expect(findings.find(({ id }) => id === 'default-stops-server')?.severity).toBe(severity);
-  expect(notes.filter((one) => one.includes('the last release that this tool knows'))).toHaveLength(
+  expect(notes.filter((one) => one.includes('the last version that this tool knows'))).toHaveLength(
     count,
   );
 });

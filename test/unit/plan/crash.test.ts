@@ -13,9 +13,9 @@ import { crashNotes } from '../../../src/report/text/crash-text.ts';
 import { buildTrend } from '../../../src/report/trend/trend.ts';
 import { factsOf, trendRunOf } from '../../../src/report/trend/trend-run.ts';
 import { trendMarkdown } from '../../../src/report/trend/trend-table.ts';
-import { planOf } from '../../../src/run/suite/choice.ts';
 import { clusterTopology } from '../../../src/topology/cluster/cluster.ts';
 import { sentinelTopology } from '../../../src/topology/replication/replication.ts';
+import { planOf } from '../../../src/trials/suite/choice.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
 import { nightReport } from '../report/trend/nights.ts';
 import { listedFaults, listOf } from '../topology/listed-faults.ts';
@@ -195,7 +195,7 @@ describe('the result', () => {
     );
     const text = resultText(report, 'report');
     expect(text).toMatch(/^FAIL .*\(process-kill\)$/m);
-    expect(text).toMatch(/f1 master-delete of .*: pass.*\n +f2 process-kill of .*: fail/);
+    expect(text).toMatch(/Master \S+ deleted: pass.*\n +Master \S+ killed: fail/);
     expect(text).toContain('assert.loss: any');
   });
 

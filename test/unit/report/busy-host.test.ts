@@ -67,7 +67,7 @@ describe('the flags that a stalled run advises', () => {
     const starved = findingOf({ ...stalled, starved: true });
     for (const checks of [[starved], [findingOf(stalled)], [ambiguous, starved]]) {
       const [text] = outputsOf(reportOf({ verdict: 'inconclusive', plan, checks }));
-      const advice = text.slice(text.indexOf('INCONCLUSIVE'), text.indexOf('Result'));
+      const advice = text.slice(text.indexOf('INCONCLUSIVE'), text.indexOf('Write outage'));
       const flags = new Map([...advice.matchAll(/--([\w-]+) ?(\w*)/g)].map((one) => one.slice(1)));
       expect([...flags.keys()]).toEqual(expected);
       if (flags.has('rate'))

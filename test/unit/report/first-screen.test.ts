@@ -21,7 +21,7 @@ describe('a pass', () => {
     ['handovers and a quick return', [{ handover: true }, back]],
     ['a commanded failover', [{ name: 'failover' }]],
   ])('after %s gives the outage that the timers predict', (_, faults) => {
-    expect(outageOf(faults)).toMatch(/no election took place.* 59\.0s to 1m2s for a lost node$/);
+    expect(outageOf(faults)).toMatch(/no election took place.* 59\.0s to 1m2s for a lost node;/);
   });
 
   test('after a handover and a forced election gives both outages', () => {
@@ -38,7 +38,7 @@ describe('a pass', () => {
   });
 
   test('predicts nothing where the timers are unknown', () => {
-    expect(outageOf([{ handover: true, predictedMs: null }])).toMatch(/no election took place$/);
+    expect(outageOf([{ handover: true, predictedMs: null }])).toMatch(/^no election took place;/);
   });
 
   test.each([
@@ -54,12 +54,12 @@ test.each([
   [
     'sentinel',
     { failovers: 1 },
-    /^--failovers 1 drops .* without a hold.*, and 1 deletion with a hold$/,
+    /^--failovers 1 drops .* plain deletion.*, and 1 deletion with a hold$/,
   ],
   [
     'sentinel',
     { failovers: 10 },
-    /without a hold, after which the master may return before a failover$/,
+    /the plain deletion, after which the master may return before a failover$/,
   ],
   ['sentinel', { minutes: 5 }, /^--minutes 5 drops .* before a failover$/],
   [

@@ -41,7 +41,7 @@ test('an open race that lost no write claims no loss', () => {
   const report = passed(0, { id: 'counter-continuity', verdict: 'fail', isRace: true });
   expect(writesLost(report)).toMatchObject({
     answer: 'None',
-    more: expect.stringContaining('the race is open'),
+    more: expect.stringContaining('only by chance'),
   });
 });
 

@@ -30,7 +30,7 @@ test('an exemption stands beside the verdict of a run, a merge and a suite', () 
 
 test('an exemption from only some faults names them', () => {
   expect(notJudgedText([entry('worker', { faultIds: ['f2'] })], whole.faults)).toBe(
-    'worker (in f2: it never started)',
+    'worker (in master-delete: it never started)',
   );
 });
 

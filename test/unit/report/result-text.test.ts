@@ -199,6 +199,6 @@ test('a readiness delay that is most of the outage is named with its line', () =
 
 test('an upgrade that stopped no pod is not called a run without a fault', () => {
   const text = resultText(reportOf({ checks: [findingOf({ id: 'upgrade-accepted' })] }), 'r');
-  expect(text).toContain('None: the upgrade stopped no pod');
+  expect(text).toContain('New set-up applied without stopping a pod');
   expect(text).not.toContain('no fault');
 });

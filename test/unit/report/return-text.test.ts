@@ -49,7 +49,7 @@ test('a pass reports an aborted election, also beside one that succeeded', () =>
   const outage = (faults) =>
     answers(reportOf({ operations, faults }), null).find(({ topic }) => topic === 'outage').more;
   for (const faults of [[aborted], [aborted, elected]]) {
-    expect(outage(faults)).toContain('an election began in f1 and was aborted');
+    expect(outage(faults)).toContain('an election began and was aborted');
     expect(outage(faults)).not.toContain('no election');
   }
   expect(outage([elected])).not.toContain('aborted');

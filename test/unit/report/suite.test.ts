@@ -133,14 +133,14 @@ describe('the table', () => {
 
   test('shows an excused failure as failed, and every reason', () => {
     expect(suiteText(suite, 'out').split('\n').slice(1, 14)).toEqual([
-      'FAIL  1 passed, 1 failed, 1 skipped, 1 failed (not claimed); never recovered from d',
+      'FAIL  1 passed, 1 failed, 1 skipped, 1 failed (not required); never recovered from d',
       '  - b: counter-continuity: 12 <b>lost</b> | gone',
       '',
       'Fault  Outcome               Write outage (RTO)  Acknowledged writes lost (RPO)  Time degraded',
       'a      passed                7.2s                0                               15.0s',
       'b      failed                7.2s                12                              15.0s',
       'c      skipped               –                   –                               –',
-      'd      failed (not claimed)  at least 7.2s       not measured                    not recovered',
+      'd      failed (not required)  at least 7.2s       not measured                    not recovered',
       '',
       expect.stringContaining('cluster on kind'),
       expect.stringContaining('are not claimed'),
@@ -206,7 +206,7 @@ describe('the table', () => {
   test('says that no claim excuses the failure of an unclaimed row', () => {
     const text = suiteText(suiteOf([ran('a'), ran('b', lossy, false)]), 'out');
     expect(text).toMatch(/^FAIL {2}1 passed, 1 failed\n/m);
-    expect(text).toContain('b is not claimed (--claims), but no claim excuses this failure.');
+    expect(text).toContain('b is not required (--claims), but nothing excuses this failure.');
   });
 
   test('every summary has what a row left behind, also behind a failure', () => {
@@ -229,7 +229,7 @@ describe('the table', () => {
 });
 
 describe('a failure that --claims all excuses', () => {
-  const advice = 'class one-pod are not claimed; to make them count, pass --claims one-pod,all';
+  const advice = 'class one-pod are not required; to make them count, pass --claims one-pod,all';
 
   test('is named in a suite, with the claims that make it count', () => {
     const all = { row: rowOf({ ...head('a'), fault: 'all-delete' }, passed), report: passed };

@@ -138,13 +138,13 @@ describe('the faults that plan prints', () => {
     expect(await linesOf(server({}))).toEqual(['master-delete', 'process-kill']);
     expect(await linesOf(server({ args: clusterMode, replicas: 6 }))).toEqual([
       'master-delete',
-      'master-delete without a hold, if the master can restart without its data',
+      'master-delete with its return at once, if the master can restart without its data',
       'process-kill',
       'blackhole, if no earlier fault has needed an election',
     ]);
     expect(await linesOf(null, { topology: 'sentinel' })).toEqual([
       'master-delete with its return during the election',
-      'master-delete without a hold',
+      'master-delete with its return at once',
       'master-delete',
       'process-kill',
       'blackhole, if no earlier fault has needed an election',
@@ -152,7 +152,9 @@ describe('the faults that plan prints', () => {
   });
 
   test('have no hold where no pod can be held', async () => {
-    expect(await linesOf(server({ kind: 'Deployment' }))).toContain('master-delete without a hold');
+    expect(await linesOf(server({ kind: 'Deployment' }))).toContain(
+      'master-delete with its return at once',
+    );
   });
 
   test('are those that the plan names', async () => {

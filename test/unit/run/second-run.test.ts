@@ -7,13 +7,13 @@ import type { Plan } from '../../../src/model/plan.ts';
 import type { Report } from '../../../src/model/report.ts';
 import { resultText } from '../../../src/report/result-text.ts';
 import { summaryMarkdown } from '../../../src/report/summary-markdown.ts';
-import { needsSecondRun } from '../../../src/run/jobs/second-run.ts';
 import { launch } from '../../../src/run/launch.ts';
 import * as running from '../../../src/run/run.ts';
 import type { RunResult } from '../../../src/run/run-options.ts';
+import { needsSecondRun } from '../../../src/run/second-run.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf } from '../action/report.ts';
-import { calmContext, failed, passed, stalled } from './jobs/scripted-jobs.ts';
+import { calmContext, failed, passed, stalled } from '../trials/jobs/scripted-jobs.ts';
 
 const { plan, environment } = passed;
 const planned = (change: Partial<Plan>): Report => ({ ...stalled(), plan: { ...plan, ...change } });

@@ -11,7 +11,7 @@ import {
   passed,
   stalled,
   steeredRuns,
-} from '../run/jobs/scripted-jobs.ts';
+} from './jobs/scripted-jobs.ts';
 
 const { plan } = passed;
 const upgrade = { name: 'upgrade', purpose: '', freshInstall: installed.freshInstall };

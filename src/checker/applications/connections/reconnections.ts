@@ -24,7 +24,7 @@ export interface Reconnection {
   readonly reachedUs: number | null;
   /** The last moment before that at which they were not. */
   readonly absentUs: number | null;
-  /** The workload reached the new master only after the silent one was released. */
+  /** The workload reached the new master only after the silent one came back. */
   readonly afterRelease?: boolean;
 }
 
@@ -109,7 +109,7 @@ function reconnection(workload: string, fault: IndexedFault, seen: Seen): Reconn
       return untimed('unknown', `already connected to the new master ${pod} before the fault`);
     }
     const afterRelease = neededRelease(fault, answered, reached);
-    const how = afterRelease ? ', only after the silent master was released' : '';
+    const how = afterRelease ? ', only after the silent master came back' : '';
     const text = `reached the new master within ${after(reached.atUs)}${how}`;
     return { workload, state: 'reached', text, reachedUs: reached.atUs, absentUs, afterRelease };
   }

@@ -52,7 +52,7 @@ export function missingConnections(run: ConnectionEvidence): readonly Occurrence
     const names = [...new Set(missing.map(({ workload }) => workload))].join(', ');
     return missing.map(({ workload, text }) => ({
       subject: workload,
-      message: `Pods of ${names} were connected to the old master, and were not seen connected to the new one after fault ${fault.id}. They may be stuck, or only idle: a pool connects when it is used`,
+      message: `Pods of ${names} were connected to the old master, and were not seen connected to the new one after ${fault.name}. They may be stuck, or only idle: a pool connects when it is used`,
       evidence: [`${fault.id}: ${workload}: ${text}`],
     }));
   });
@@ -71,7 +71,7 @@ export function connectionsAfterRelease(run: ConnectionEvidence): readonly Occur
   const names = [...new Set(late.map(({ workload }) => workload))].join(', ');
   return [
     {
-      message: `${names} reached the new master only after the run released the silent one. Unless it is only slow or idle, it hangs when a node is lost`,
+      message: `${names} reached the new master only after the silent one came back. Unless it is only slow or idle, it hangs when a node is lost`,
       evidence: late.map(({ faultId, workload, text }) => `${faultId}: ${workload}: ${text}`),
     },
   ];

@@ -24,7 +24,7 @@ const slackUs = budgetSlackMs * 1000;
 const leastLines = 5;
 /** A silence that is likelier than this to be chance shows nothing. */
 const maxChance = 0.01;
-const holdLonger = 'the release may have ended that; set --away to twice the budget';
+const holdLonger = 'the end of the fault may have ended that; set --away to twice the budget';
 
 /** Replaces a workload's pass by the outcome of its worst part. */
 export function withStuckPart(

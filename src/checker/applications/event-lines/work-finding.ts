@@ -61,7 +61,7 @@ export function findingOf(
       redis.silent !== null &&
       !traitsOf(account.fault.name).answersWith &&
       overrun.outlastedHold;
-    const ending = afterRelease ? 'resumed only after the silent master was released' : null;
+    const ending = afterRelease ? 'resumed only after the silent master came back' : null;
     return {
       ...finding,
       verdict: 'fail',

@@ -54,7 +54,7 @@ export function overBudget(measured: Judged): Outcome | null {
   const rescue = lastsUntilRestart(measured, worst)
     ? ', and was still out when the run restarted the server'
     : recovered === 'at-release'
-      ? ', and recovered only when the silent master was released'
+      ? ', and recovered only when the silent master came back'
       : '';
   const unready = delayOverBudget(
     allowance.countedDelay ?? null,
@@ -146,7 +146,7 @@ function errorOf(measured: Measured, outage: ProbeOutage): string | null {
   // What the returned master answered is not what kept the probe waiting.
   const held = failures.findLast(({ endUs }) => endUs <= (redis.silent?.toUs ?? 0));
   if (held && endsAtRelease(measured, outage)) {
-    return `${errorOfTry(held)} (before the release)`;
+    return `${errorOfTry(held)} (before the fault ended)`;
   }
   return last ? errorOfTry(last) : null;
 }

@@ -91,7 +91,7 @@ export function judgeRecoveryAfterRelease(
   // After an exit the back-off of Kubernetes decides when the pod is ready.
   if (exits.some(({ atUs }) => atUs >= span.fromUs && atUs <= span.toUs)) return null;
   const [heldUs, allowedUs] = [releaseUs - period.fromUs, wait.deadlineUs - releaseUs];
-  const text = `was not ready for ${formatMs(heldUs / 1000)} while the new master served, and recovered only after the silent master was released`;
+  const text = `was not ready for ${formatMs(heldUs / 1000)} while the new master served, and recovered only after the silent master came back`;
   if (heldUs >= allowedUs) {
     return { verdict: 'fail', text, how: 'not-ready', dependsOnHost: stalledIn(period) };
   }

@@ -1,6 +1,6 @@
 import type { FinalState } from '../../../model/verdict/subject.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
-import { spanAt } from '../../guards/coverage.ts';
+import { spanAt } from '../../guards/gaps.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
 import { unlessUnrelated } from './doubts.ts';
 import { type ExemptClient, exemptClients, exemptState } from './exempt-clients.ts';
@@ -61,7 +61,7 @@ function stateOf(
   )?.faultId;
   const waits = ofKind(run.events, 'workloads-watched');
   const last = waits.findLast((one) => one.faultId === faultId);
-  if (last === undefined || spanAt(run.coverage?.pods ?? [], last.atUs)) return unseen;
+  if (last === undefined || spanAt(run.gaps?.pods ?? [], last.atUs)) return unseen;
   const refusal = judgeRefusal(run, timeline.name, last.faultId);
   if (refusal) {
     const { verdict, text, evidence = [] } = refusal;

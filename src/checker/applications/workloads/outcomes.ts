@@ -4,8 +4,8 @@ import { formatMs, type Span } from '../../../model/duration.ts';
 import { quantity } from '../../../model/text/quantity.ts';
 import type { FaultAccount } from '../../availability/fault-account.ts';
 import { ownRestart } from '../../availability/full-disk.ts';
-import { spanAt } from '../../guards/coverage.ts';
 import { applyEvidenceSteps } from '../../guards/evidence-steps.ts';
+import { spanAt } from '../../guards/gaps.ts';
 import { stalledDuring } from '../../guards/host-stalls.ts';
 import { type EventOf, ofKind, type RunIndex } from '../../run-index.ts';
 import {
@@ -87,10 +87,10 @@ function outcomeOf(timeline: WorkloadTimeline, setting: Setting): Outcome {
   if (watched === undefined) return unknown('the run ended before it had waited for it');
   if (isJob(timeline) && watched.failure !== undefined) return unknown(watched.failure);
   const unlistedUs = [account.fault.beginUs, watched.atUs].find((us) =>
-    spanAt(run.coverage?.pods ?? [], us),
+    spanAt(run.gaps?.pods ?? [], us),
   );
   if (unlistedUs !== undefined) {
-    const period = spanAt(run.coverage?.pods ?? [], unlistedUs);
+    const period = spanAt(run.gaps?.pods ?? [], unlistedUs);
     const isStall = period && stalledDuring(run, period.fromUs, period.toUs, stalledShare);
     const outcome = unknown(
       'the pods were not listed right before the fault or after the recovery',

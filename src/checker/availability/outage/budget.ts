@@ -21,21 +21,27 @@ export function withBudgetFor(run: RunIndex, { traits }: IndexedFault): RunIndex
  * only the slack does. Of faults that overlap it is the longest, because it is unknown whose
  * outage it was. Null where nothing can be predicted.
  */
-export function budgetOf(
+export function budgetOf(...args: Parameters<typeof budgetParts>): number | null {
+  const parts = budgetParts(...args);
+  return parts && Object.values(parts).reduce((sum, ms) => sum + ms);
+}
+
+/** The terms of that sum, by the names that a result shows. */
+export function budgetParts(
   whole: RunIndex,
   fault: IndexedFault,
   moments: VictimDowntime,
-): number | null {
+): Readonly<Record<string, number>> | null {
   const run = withBudgetFor(whole, fault);
-  if (fault.traits?.joint) return run.plan.assert.outageBudgetMs;
+  const given = run.plan.assert.outageBudgetMs;
   const faults = concurrentFaults(run, fault);
   // Nothing predicts how long a failover takes without DNS.
-  if (
+  const lacksDns =
     faults.some((one) => traitsOf(one).silencesDns) &&
-    !faults.every((one) => mastersStay(run, one))
-  ) {
-    return run.plan.assert.outageBudgetMs;
-  }
+    !faults.every((one) => mastersStay(run, one));
+  if (fault.traits?.joint || lacksDns) return given === null ? null : { given };
+  const kept = { 'kept down': fault.keptDownMs ?? 0 };
+  if (given !== null) return { given, ...kept };
   const isOne = faults.length === 1 && fault.targets.length === 1;
   const predicted = faults.map((one) => {
     if (traitsOf(one).refusesClients) return servedAgainMs;
@@ -49,10 +55,11 @@ export function budgetOf(
     return prediction.highMs - sooner + budgetSlackMs;
   });
   const predictedMs = predicted.reduce((most, ms) => most && ms && Math.max(most, ms));
+  if (predictedMs === null) return null;
+  const margin = faults.some((one) => traitsOf(one).refusesClients) ? 0 : budgetSlackMs;
   // A master that returns before a failover is out of reach until its pod is ready.
-  const delayMs = lengthMs(readinessDelay(run, moments.firstAckUs, 'load'));
-  const budgetMs = run.plan.assert.outageBudgetMs ?? (predictedMs && predictedMs + delayMs);
-  return budgetMs && budgetMs + (fault.keptDownMs ?? 0);
+  const readiness = lengthMs(readinessDelay(run, moments.firstAckUs, 'load'));
+  return { predicted: predictedMs - margin, margin, readiness, ...kept };
 }
 
 /**

@@ -59,6 +59,6 @@ export function rescuedByRelease(
   if (fromUs > Math.max(promotedUs, releaseUs - budgetSlackMs * 1000)) return null;
   const { awayMs } = stepOfFault(run.faultList, fault.id) ?? run.plan.faults;
   const pods = fault.targets.map(({ pod }) => pod).join(', ');
-  const why = `it recovered only after ${pods} was released, ${formatMs((releaseUs - fromUs) / 1000)} into the outage, so the release may have ended it`;
+  const why = `it recovered only after ${pods} came back, ${formatMs((releaseUs - fromUs) / 1000)} into the outage, so that return may have ended it`;
   return awayMs === null || fault.traits?.decidesOnly ? why : `${why}; run again without --away`;
 }

@@ -81,7 +81,7 @@ export function downtimeTooShort(
   const wasMs = (away.toUs - away.fromUs) / 1000;
   return wasMs >= neededMs - slackMs
     ? null
-    : `the victim was released ${formatMs(wasMs)} after its replica's promotion, so what fails only while it is away was not watched for the ${formatMs(neededMs)} of --away`;
+    : `the target was let back ${formatMs(wasMs)} after its replica's promotion, so what fails only while it is away was not watched for the ${formatMs(neededMs)} of --away`;
 }
 
 /**

@@ -126,7 +126,7 @@ const appendOnlyAndClaim: Advice = {
 const saveToClaim: Advice = {
   ...persist,
   summary:
-    'Turn on appendonly or let the server save when it stops (no save "" or SHUTDOWN NOSAVE), and keep the files at the start; a claim holds the data directory already',
+    'Turn on appendonly or let the server save when it stops (no save "" or SHUTDOWN NOSAVE), and keep the files at the start; the data directory is on a volume already',
 };
 
 const keepAppendOnlyFile: Advice = {

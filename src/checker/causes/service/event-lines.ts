@@ -11,7 +11,7 @@ function stoodStill(...roles: readonly LineRole[]): Matcher {
       roles.includes(role),
     );
     return still?.afterRelease
-      ? 'The workload resumed only after the silent master was released, so its real outage may be far longer: a node that is lost does not come back'
+      ? 'The workload resumed only after the silent master came back, so its real outage may be far longer: a node that is lost does not come back'
       : still !== undefined;
   };
 }

@@ -36,10 +36,10 @@ export const probeCauses = [
   {
     id: 'probe-waited-for-old-master',
     checks: ['probe-recovers'],
-    suggestedBy: 'A probe stayed out after the promotion, until the silent master was released',
+    suggestedBy: 'A probe stayed out after the promotion, until the silent master came back',
     toDecide: "read the client's log for its last command and error",
     explanation:
-      'A new master took writes, but the probe recovered only when the silent one was released; a node that is lost does not come back',
+      'A new master took writes, but the probe recovered only when the silent one came back; a node that is lost does not come back',
     matches: recovered('at-release'),
     fix: timeoutAdvice(clients),
   },

@@ -7,7 +7,7 @@ import { quantity } from '../../../model/text/quantity.ts';
 import type { Finding } from '../../../model/verdict/finding.ts';
 import { livePods, type WorldState } from '../../../topology/state.ts';
 import { violationText } from '../../../topology/violation-text/violation-text.ts';
-import { noCoverage } from '../../guards/coverage.ts';
+import { noProofOfPolls } from '../../guards/gaps.ts';
 import { stalledDuring } from '../../guards/host-stalls.ts';
 import { loadWithoutFault } from '../../guards/load.ts';
 import { ofKind, type RunIndex } from '../../run-index.ts';
@@ -125,7 +125,7 @@ function unsteady({ run, untilUs, unlisted: [gap] }: StartPeriod): Finding | nul
     const text = `the pods were not listed from ${momentText(gap.fromUs)} on for ${formatMs((gap.toUs - gap.fromUs) / 1000)}, or an event of one is missing`;
     return finding('inconclusive', text);
   }
-  return run.coverage === null ? finding('inconclusive', noCoverage) : null;
+  return run.gaps === null ? finding('inconclusive', noProofOfPolls) : null;
 }
 
 function formed({ run, world, untilUs }: StartPeriod): Finding {

@@ -7,7 +7,7 @@ import type { Finding } from '../../../model/verdict/finding.ts';
 import type { HostDependency } from '../../../model/verdict/host-dependency.ts';
 import type { Symptom } from '../../../model/verdict/symptom.ts';
 import { livePods, type WorldState } from '../../../topology/state.ts';
-import { spansWithin } from '../../guards/coverage.ts';
+import { spansWithin } from '../../guards/gaps.ts';
 import { phaseUs } from '../../phases.ts';
 import { type RunIndex, worldAt } from '../../run-index.ts';
 import { refusedReplicas } from '../lasting-errors.ts';
@@ -38,9 +38,7 @@ export function startPeriod(run: RunIndex): StartPeriod {
     fromUs: phaseUs(run.events, 'deploy', 'begin') ?? 0,
     untilUs,
     world: fault?.before ?? worldAt(run.events, untilUs),
-    unlisted: run.coverage
-      ? spansWithin(run.coverage.pods, untilUs - steadyMs * 1000, untilUs)
-      : [],
+    unlisted: run.gaps ? spansWithin(run.gaps.pods, untilUs - steadyMs * 1000, untilUs) : [],
   };
 }
 

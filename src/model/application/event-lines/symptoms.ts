@@ -8,7 +8,7 @@ export type LineSymptom =
       readonly kind: 'work-stood-still';
       readonly workload: string;
       readonly role: LineRole;
-      /** It resumed only after the silent master was released. */
+      /** It resumed only after the silent master came back. */
       readonly afterRelease?: boolean;
     }
   /**

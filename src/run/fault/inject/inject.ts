@@ -1,3 +1,4 @@
+/** Lets a fault choose its targets and act. */
 import { isFailoverImpossible } from '../../../checker/availability/votes.ts';
 import { findFault, promotionAfter } from '../../../fault/catalogue.ts';
 import { resolveDose } from '../../../fault/dose.ts';
@@ -57,9 +58,7 @@ export async function injectFault(
   const risk = await dataLossRisk(context, step, targets);
   if (risk !== null) throw new NoFaultTarget(risk);
   if (step.fault === defaultFault && step.hold === 'none' && (step.byDefault || step !== planned)) {
-    progress.say(
-      'without a hold, as with `kubectl delete pod`: the pod may return before a failover',
-    );
+    progress.say('the pod may return before a failover, as after `kubectl delete pod`');
   }
   if (isAimed(step)) progress.say('the pod is kept down until it can return during the election');
   const timing = afterBlockedSentinels(faultTiming(context, step.fault, targets), inForce);

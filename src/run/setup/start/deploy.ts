@@ -1,3 +1,4 @@
+/** Applies the set-up and the tool's own pods to the cluster. */
 import { startAllowance } from '../../../expectations/start-allowance.ts';
 import { textsByKey } from '../../../kube/resolved/objects.ts';
 import { howToCheckChanges, uncheckedChanges } from '../../../kube/snapshot-annotations.ts';

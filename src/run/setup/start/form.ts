@@ -1,3 +1,4 @@
+/** Joins new servers into a Redis Cluster, unless the set-up does that itself. */
 import { formedWithinMs } from '../../../expectations/green-within.ts';
 import { startAllowance } from '../../../expectations/start-allowance.ts';
 import { unsettledSymptoms } from '../../../expectations/start-symptoms.ts';

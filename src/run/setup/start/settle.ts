@@ -1,4 +1,5 @@
-import { coverageOf, spansWithin } from '../../../checker/guards/coverage.ts';
+/** Waits until the set-up is healthy, and until it has stayed so. */
+import { gapsOf, spansWithin } from '../../../checker/guards/gaps.ts';
 import { isWrongIdentity } from '../../../checker/structure/stall-rules.ts';
 import { formedWithinMs } from '../../../expectations/green-within.ts';
 import { steadyMs } from '../../../expectations/observation-windows.ts';
@@ -238,13 +239,13 @@ export function lastGapEndUs(
   fromUs: number,
   nowUs: number,
 ): number | null {
-  const coverage = coverageOf(
+  const gaps = gapsOf(
     [...events].sort((a, b) => a.atUs - b.atUs),
     nowUs,
   );
-  if (coverage === null) return null;
-  const servers = livePods(world).flatMap(({ uid }) => coverage.servers.get(uid) ?? []);
-  const ends = spansWithin([...coverage.pods, ...servers], fromUs, nowUs).map(({ toUs }) => toUs);
+  if (gaps === null) return null;
+  const servers = livePods(world).flatMap(({ uid }) => gaps.servers.get(uid) ?? []);
+  const ends = spansWithin([...gaps.pods, ...servers], fromUs, nowUs).map(({ toUs }) => toUs);
   return ends.length === 0 ? null : Math.min(nowUs, Math.max(...ends));
 }
 

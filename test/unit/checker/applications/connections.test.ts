@@ -124,7 +124,7 @@ describe("a workload's connection", () => {
     const run = indexEvidence(evidence({ reach: { web } }));
     const faults = run.faults.map((fault) => ({ ...fault, name, releaseUs: 40e6 }));
     const { connection } = connectionOf({ ...run, faults }, 'StatefulSet/web');
-    expect(connection?.text.includes('only after the silent master was released')).toBe(isSaid);
+    expect(connection?.text.includes('only after the silent master came back')).toBe(isSaid);
     expect(connectionsAfterRelease({ ...run, faults })).toMatchObject(
       isSaid ? [{ message: expect.stringMatching(/^StatefulSet\/web reached/) }] : [],
     );

@@ -33,7 +33,7 @@ function judge({
     stalls: [{ fromUs: 0, toUs: 120e6, share: stalled }],
     timing: { recoveryMs: 20_000 },
     allowance: { podMs: 0 },
-    coverage: { pods: unlisted },
+    gaps: { pods: unlisted },
     history: historyOf(
       attempts(app, 'rejected').map((one, index) => ({ ...request, ...one, id: `a${index}` })),
     ),

@@ -461,7 +461,7 @@ test.each([
   expect(check(evaluation, id).observed).toContain(words);
 });
 
-describe('a Deployment that is ready only after the silent master was released', () => {
+describe('a Deployment that is ready only after the silent master came back', () => {
   const verdictOf = (releaseS: number, ...more: readonly Step[]) => {
     const steps: Step[] = [started, [22, workerPod(unready)], [releaseS + 1, workerPod()], ...more];
     const hold = {

@@ -141,7 +141,7 @@ describe('a victim that was released sooner than asked', () => {
     });
     expect(outage(back(29_000))).toMatchObject({
       verdict: 'inconclusive',
-      observed: expect.stringContaining('the victim was released 1.4s after'),
+      observed: expect.stringContaining('the target was let back 1.4s after'),
     });
     expect(outage(back(36_000)).verdict).toBe('pass');
   });

@@ -62,7 +62,7 @@ test('the result calls the race open only with a short detection time', () => {
   const lines = (silenceMs) =>
     beyondTheRun({ faults: [{ id: 'f1', return: returned(10_500, noElection, { silenceMs }) }] })[0]
       .lines;
-  const sentence = 'the master returned before any election (f1 after 500ms)';
+  const sentence = 'the master returned before any election (after 500ms)';
   expect(lines(30_000)).toEqual([sentence]);
   expect(lines(1500)).toEqual([
     sentence,

@@ -118,7 +118,7 @@ describe('claims', () => {
       expectedRed: true,
     });
     expect(evaluation.verdict).toBe('pass');
-    expect(evaluation.reasons[0]).toContain('replication-restored (expected: not claimed)');
+    expect(evaluation.reasons[0]).toContain('replication-restored (expected: not required)');
   });
   test('excuses nothing without a failure: a run that ended early stays inconclusive', () => {
     const evaluation = judge({

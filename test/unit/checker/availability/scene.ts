@@ -100,7 +100,7 @@ export function scene(...changes) {
     load: span(0, 60),
     endUs: 60e6,
     faults: second ? [fault, { ...deleted, id: 'f2', ...second }] : [fault],
-    coverage: null,
+    gaps: null,
     historyIncomplete: null,
     ...rest,
   };

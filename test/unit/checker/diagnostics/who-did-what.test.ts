@@ -87,7 +87,7 @@ test('only the denials since the fault count', () => {
 });
 
 test.each([
-  ['rose', [2, 3], 'kv-1', /kv-1 returned as a replica in f1.*kv-0 served 1 full sync /],
+  ['rose', [2, 3], 'kv-1', /kv-1 returned as a replica.*kv-0 served 1 full sync /],
   ['stayed', [2, 2], 'kv-1', /^$/],
   ['was not read before', [null, 3], 'kv-1', /^$/],
   ['rose on the victim itself', [2, 3], 'kv-0', /^$/],

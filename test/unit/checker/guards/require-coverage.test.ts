@@ -76,10 +76,10 @@ test('of the owners: a canary, and the pods that there are at the end', () => {
   expect(looked('one-owner', [canary])).toBe('green');
   const pods = [{ fromUs: 0, toUs: 9 }];
   const proof = { servers: new Map(), pods, observer: [] };
-  expect(looked('one-owner', [canary], { coverage: proof, endUs: 5 })).toBe(
+  expect(looked('one-owner', [canary], { gaps: proof, endUs: 5 })).toBe(
     'no observation of the pods at the end',
   );
-  expect(looked('one-owner', [canary], { coverage: proof, endUs: 9 })).toBe('green');
+  expect(looked('one-owner', [canary], { gaps: proof, endUs: 9 })).toBe('green');
 });
 
 test('of a fault: its targets, unless it does nothing', () => {
@@ -171,7 +171,7 @@ describe('right before the fault', () => {
     ['a running server lacked polls', gapAt('uid-0', 9, 12), 'ok', 'redis-0'],
     ['an unreachable server needs none', gapAt('uid-0', 9, 12), 'unreachable', null],
     ['the pods were not listed', unlistedFrom(9, 12), 'ok', 'the pods'],
-    ['an old release kept no proof', { coverage: null }, 'ok', null],
+    ['an old release kept no proof', { gaps: null }, 'ok', null],
   ])('%s', (_, run, status, unpolled) => {
     expect(unpolledBefore(run, indexedFault({ before: world(status) }))).toBe(unpolled);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { clockSteps } from '../../../../src/checker/guards/clock-steps.ts';
-import { coverageOf } from '../../../../src/checker/guards/coverage.ts';
+import { gapsOf } from '../../../../src/checker/guards/gaps.ts';
 import {
   observerGuards,
   silences,
@@ -24,8 +24,8 @@ describe('load from 5 s, faults at 10 s and 30 s, the drain at 50 s', () => {
     at(50_000, { kind: 'phase', name: 'drain', edge: 'begin' }),
   ];
   const unmet = (events: readonly RunEvent[], observer: readonly Span[] = []) => {
-    const coverage = { servers: new Map(), pods: [], observer };
-    const run = { ...runIndexOf([]), events: [...phases, ...events], faults, coverage };
+    const gaps = { servers: new Map(), pods: [], observer };
+    const run = { ...runIndexOf([]), events: [...phases, ...events], faults, gaps };
     return faults.map((fault) => observerGuards(run, fault));
   };
   const doubted = (...events: RunEvent[]) =>
@@ -85,7 +85,7 @@ describe('a silence', () => {
 
 test('a server that went away must be polled until its pod is gone', () => {
   const seen = at(1000, { kind: 'view', view: serverView(0, null), turn: 1 });
-  const unseen = (event: RunEvent) => coverageOf([seen, event], 9e6)?.servers.get('uid-0');
+  const unseen = (event: RunEvent) => gapsOf([seen, event], 9e6)?.servers.get('uid-0');
   expect(unseen(at(2000, { kind: 'target-gone', pod: 'redis-0', uid: 'uid-0' }))).toHaveLength(1);
   expect(unseen(at(2000, { kind: 'pod-gone', name: 'redis-0', uid: 'uid-0' }))).toEqual([]);
 });

@@ -66,7 +66,7 @@ test('one extra increment in the outage may be a retry and is inconclusive; hund
   expect(judged('standalone', 300, 23.5e6).failing).toEqual(['no-duplicates']);
 });
 
-test('a wipe that the plan does not claim to survive excuses no loss and no surplus after it', () => {
+test('a wipe that the plan does not require Redis to survive excuses no loss and no surplus after it', () => {
   const name = 'wiped-sentinel';
   expect(judged(name)).toEqual(passing);
   expect(judged(name, 1, 55e6)).toEqual(passing);

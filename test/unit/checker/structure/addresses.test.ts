@@ -148,7 +148,7 @@ describe('ip-rewrite', () => {
     const run = indexEvidence(scriptRun({ events: snapshot('', ipOf(0)) }));
     const fails = (pods) => {
       const [{ findings }] = faultAccounts(
-        { ...run, coverage: { ...run.coverage, pods } },
+        { ...run, gaps: { ...run.gaps, pods } },
         { rollbacks: new Set(), wasWiped: () => false },
         null,
       );

@@ -1,4 +1,4 @@
-import type { Coverage } from '../../../../src/checker/guards/coverage.ts';
+import type { Gaps } from '../../../../src/checker/guards/gaps.ts';
 import { type EventOf, inOrder, type RunIndex } from '../../../../src/checker/run-index.ts';
 import type { RunEvent } from '../../../../src/model/event.ts';
 import type { ContainerState } from '../../../../src/model/kube/pod.ts';
@@ -23,12 +23,12 @@ export const stallFrom = (from: number, to: number) => ({
   stalls: [{ ...span(from, to), share: 1 }],
 });
 
-const looked: Coverage = { servers: new Map(), pods: [], observer: [] };
+const looked: Gaps = { servers: new Map(), pods: [], observer: [] };
 export const unlistedFrom = (from: number, to: number) => ({
-  coverage: { ...looked, pods: [span(from, to)] },
+  gaps: { ...looked, pods: [span(from, to)] },
 });
 export const gapAt = (uid: string, from: number, to: number) => ({
-  coverage: { ...looked, servers: new Map([[uid, [span(from, to)]]]) },
+  gaps: { ...looked, servers: new Map([[uid, [span(from, to)]]]) },
 });
 
 const violation = (code: CheckViolation['code']): CheckViolation => ({
@@ -81,7 +81,7 @@ export function bareIndex(events: readonly RunEvent[], change: Partial<RunIndex>
     topology: scriptedTopology,
     timing: { ...empty.timing, recoveryMs: 30_000, stableMs: 10_000, silenceMs: 5000 },
     endUs: us(100),
-    coverage: looked,
+    gaps: looked,
     ...(change.plan && { faultList: listOf(change.plan) }),
     ...change,
   };

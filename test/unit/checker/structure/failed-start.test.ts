@@ -46,7 +46,7 @@ describe('before the first fault', () => {
     ['pass', 'a pod is ready', [pod(0)], {}],
     ['fail', 'a pod is ready, and there is no master', [pod(0)], noMaster],
     ['inconclusive', 'there is neither a pod nor a master', [], noMaster],
-    ['inconclusive', 'no poll is on record', [pod(0)], { coverage: null }],
+    ['inconclusive', 'no poll is on record', [pod(0)], { gaps: null }],
     ['inconclusive', 'the pods were not listed shortly before', [pod(0)], unlistedFrom(92, 95)],
     ['pass', 'the pods were not listed long before', [pod(0)], unlistedFrom(50, 60)],
     ['inconclusive', 'the pods are still not listed', [pod(0)], unlistedFrom(50, 101)],
@@ -76,8 +76,8 @@ describe('before the first fault', () => {
     ['at another time is not', [], stallFrom(50, 60), undefined],
     ['casts no doubt on a failure', wrong('link'), stallFrom(92, 95), undefined],
   ])('a stall %s', (_, events, stall, doubt) => {
-    const coverage = { servers: new Map(), pods: [span(92, 95), span(96, 97)], observer: [] };
-    expect(judged(events, { coverage, ...stall }).doubt).toBe(doubt);
+    const gaps = { servers: new Map(), pods: [span(92, 95), span(96, 97)], observer: [] };
+    expect(judged(events, { gaps, ...stall }).doubt).toBe(doubt);
   });
 
   test.each([

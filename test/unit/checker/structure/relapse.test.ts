@@ -119,7 +119,7 @@ test('the set-up has recovered with its first healthy period that lasts', () => 
 });
 
 test('no check passes without a record of polls, but one may fail', () => {
-  const verdict = (...events) => judged(events, indexedFault(), { coverage: null })?.verdict;
+  const verdict = (...events) => judged(events, indexedFault(), { gaps: null })?.verdict;
   expect([verdict(), verdict(violationsFrom(10, 'link'))]).toEqual(['inconclusive', 'fail']);
 });
 

@@ -98,7 +98,7 @@ describe('without poll coverage', () => {
   ]);
   test('a server is unknown, whatever its last view says', () => {
     const proof = { servers, pods: [], observer: [] };
-    expect(overWith({ coverage: proof }, 2000, 9000, lostAt(4500, 3), seenAt(6500, 3))).toEqual([
+    expect(overWith({ gaps: proof }, 2000, 9000, lostAt(4500, 3), seenAt(6500, 3))).toEqual([
       [2000, 4000, '', false],
       [4000, 4500, 'unobserved', false],
       [4500, 5000, 'unobserved no-answer', false],
@@ -107,12 +107,12 @@ describe('without poll coverage', () => {
       [6500, 7000, 'unobserved', false],
       [7000, 9000, '', false],
     ]);
-    expect(overWith({ coverage: proof }, 7000, 9000)).toEqual([[7000, 9000, '', false]]);
-    expect(overWith({ coverage: null }, 2000, 9000)).toEqual([[2000, 9000, '', false]]);
+    expect(overWith({ gaps: proof }, 7000, 9000)).toEqual([[7000, 9000, '', false]]);
+    expect(overWith({ gaps: null }, 2000, 9000)).toEqual([[2000, 9000, '', false]]);
   });
   test('a gap in the pod listings overrides other violations', () => {
     const proof = { servers, pods: [span(4000, 8000)], observer: [] };
-    expect(overWith({ coverage: proof }, 2000, 8000, lostAt(4500, 3))).toEqual([
+    expect(overWith({ gaps: proof }, 2000, 8000, lostAt(4500, 3))).toEqual([
       [2000, 4000, '', false],
       [4000, 8000, 'unobserved', false],
       [8000, 8000, 'no-answer', false],

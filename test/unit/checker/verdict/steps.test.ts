@@ -25,7 +25,7 @@ test('missing-evidence makes a pass inconclusive when the outage ended only with
   ]);
 });
 
-test('claims excuses a failure after a fault that the plan does not claim to survive', () => {
+test('claims excuses a failure after a fault that the plan does not require Redis to survive', () => {
   const { findings } = evaluate(evidenceOf(storedRun('wiped-sentinel')));
   const excused = findings.filter(({ expectedRed }) => expectedRed);
   expect(excused.length).toBeGreaterThan(0);

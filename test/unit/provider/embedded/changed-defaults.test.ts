@@ -11,7 +11,7 @@ import { hiddenRefusal } from '../../../../src/source/target/embedded-obstacle.t
 import { objectsWith } from '../../lint/build.ts';
 import { overTls, singleFile, withDefaultUser } from '../../lint/changed-default-cases.ts';
 
-/** Goal: a default that only one of the image's release and its stand-in has decides no verdict. */
+/** Goal: a default that only one of the image's version and its stand-in has decides no verdict. */
 
 function folder(): string {
   const path = mkdtempSync(join(tmpdir(), 'rkc-defaults-'));

@@ -23,7 +23,7 @@ test.each([
 ] as const)('shows the move whose check has %j', (result, answer, tone) => {
   const faults = [moved, { ...moved, id: 'f2', newIp: '10.0.0.7' }];
   const checks = [passed, findingOf({ id: 'no-ghosts', faultId: 'f2', ...result })];
-  const more = expect.stringContaining('10.0.0.7 (one of 2 moves); no-ghosts');
+  const more = expect.stringContaining('10.0.0.7; no-ghosts');
   expect(addressAnswer(reportOf({ faults, checks }))).toEqual({ answer, tone, more });
 });
 

@@ -33,7 +33,7 @@ test('a counter whose master came back empty went back', () => {
 test('beside lost writes, a counter never went on', () => {
   const report = checked(storedRun('cluster'));
   const text = shown({ ...report, operations: { ...report.operations, lost: 5 } }, 'counter');
-  expect(text).toMatch(/ rose .*do not show the loss/);
+  expect(text).toMatch(/ rose .*does not show the loss/);
 });
 
 test('with lost writes, a later step back replaces the values at the change of master', () => {

@@ -175,7 +175,7 @@ describe('a night', () => {
   test('whose failure the claims excuse is shown as failed, and decides nothing', () => {
     const trend = trendOf({ ...nightReport(1), checks: [findingOf({ verdict: 'fail' })] });
     expect(trend.verdict).toBe('pass');
-    expect(trendMarkdown(trend)).toContain('1 fail (not claimed)');
+    expect(trendMarkdown(trend)).toContain('1 fail (not required)');
   });
 });
 

@@ -15,9 +15,9 @@ import {
   holdingDrillJobs,
   requireDrillJobs,
 } from '../../../../src/run/setup/drill.ts';
-import { planOf as rowPlan } from '../../../../src/run/suite/choice.ts';
-import { upgradeFromBase } from '../../../../src/run/upgrade-from-base.ts';
 import { selectForPlan } from '../../../../src/source/select/plan-selection.ts';
+import { planOf as rowPlan } from '../../../../src/trials/suite/choice.ts';
+import { upgradeFromBase } from '../../../../src/trials/upgrade-from-base.ts';
 
 const manifests = 'test/fixtures/restore/jobs.yaml';
 const objects = parseManifests(readFileSync(manifests, 'utf8'), manifests);

@@ -7,11 +7,11 @@ import { formatPlan } from '../../../../src/plan/format.ts';
 import type { PlanValues } from '../../../../src/plan/plan-values.ts';
 import * as embedded from '../../../../src/provider/embedded/probe.ts';
 import { checkPlan } from '../../../../src/run/check-plan.ts';
-import { chooseRows } from '../../../../src/run/suite/choice.ts';
-import { readFacts } from '../../../../src/run/suite/facts.ts';
-import { upgradeFromBase } from '../../../../src/run/upgrade-from-base.ts';
 import { selectionRemarks } from '../../../../src/source/select/plan-selection.ts';
 import * as obstacles from '../../../../src/source/target/embedded-obstacle.ts';
+import { chooseRows } from '../../../../src/trials/suite/choice.ts';
+import { readFacts } from '../../../../src/trials/suite/facts.ts';
+import { upgradeFromBase } from '../../../../src/trials/upgrade-from-base.ts';
 import { folderOf } from '../../kube/manifest-files.ts';
 import {
   account,

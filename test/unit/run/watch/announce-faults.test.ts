@@ -34,18 +34,18 @@ describe('a fault', () => {
   test('has the time that is left, first by the timers and then by the usual fault so far', () => {
     const events = [begins(0, 'f1'), begins(60, 'f2'), begins(480, 'f3'), begins(540, 'f4')];
     expect(said([...events, begins(600, 'f2.2')], { crash: true })).toEqual([
-      'fault f1 (of 4), about 90 s left',
-      'fault f2 (of 4), about 3 min left',
-      'fault f3 (of 4), about 2 min left',
-      'fault f4 (of 4), about 60 s left',
-      'fault f2 (of 4) again, for about 60 s',
+      'fault 1 of 4, about 90 s left',
+      'fault 2 of 4, about 3 min left',
+      'fault 3 of 4, about 2 min left',
+      'fault 4 of 4, about 60 s left',
+      'fault 2 of 4 again, for about 60 s',
     ]);
   });
 
   test('of a plan with minutes has no total, and the time of the plan', () => {
     expect(said([begins(0, 'f1'), begins(120, 'f2')], { minutes: 10 })).toEqual([
-      'fault f1, about 10 min left',
-      'fault f2, about 8 min left',
+      'fault 1, about 10 min left',
+      'fault 2, about 8 min left',
     ]);
   });
 
@@ -53,8 +53,8 @@ describe('a fault', () => {
     const step = { fault: 'partition', awayMs: null, pauseMs: 0, durationMs: 30_000 };
     const steps = [step, { ...step, overlap: true }];
     expect(said([begins(0, 'f1'), begins(1, 'f2')], { steps })).toEqual([
-      'fault f1 (of 2), about 40 s left',
-      'fault f2 (of 2)',
+      'fault 1 of 2, about 40 s left',
+      'fault 2 of 2',
     ]);
   });
 });
@@ -80,7 +80,9 @@ describe('an election', () => {
     expect(said(events)).toEqual([
       "redis-1 and redis-2 stood in the Sentinels' election for mymaster, and none won; the next election is due in about 6 min (twice the failover-timeout of 3m0s)",
     ]);
-    expect(warningOf(events)).toMatch(/f1, .* none won.* 6m0s, twice the failover-timeout of 3m0s/);
+    expect(warningOf(events)).toMatch(
+      /master-delete, .* none won.* 6m0s, twice the failover-timeout of 3m0s/,
+    );
   });
 
   test('that a lone candidate loses has only failed', () => {

@@ -3,9 +3,9 @@ import { parseArguments } from '../../../../src/cli/arguments.ts';
 import { lint } from '../../../../src/lint/lint.ts';
 import { UsageError } from '../../../../src/model/errors.ts';
 import { checkPlan } from '../../../../src/run/check-plan.ts';
-import { chooseRows } from '../../../../src/run/suite/choice.ts';
 import { serversIn } from '../../../../src/source/parts/redis-service.ts';
 import { planFrom } from '../../../../src/source/plan-from.ts';
+import { chooseRows } from '../../../../src/trials/suite/choice.ts';
 import { folderWith, object, service, workload } from '../../cli/searched-repository.ts';
 
 const { signal } = new AbortController();

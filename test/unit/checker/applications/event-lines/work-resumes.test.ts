@@ -47,10 +47,10 @@ describe('work-resumes for jobs', () => {
     expect(resumes(judgeLines(queue({ workerBackMs: 31_500 }))).verdict).toBe('inconclusive');
   });
 
-  it('says when a worker resumed only after the silent master was released', () => {
+  it('says when a worker resumed only after the silent master came back', () => {
     const silenced = { name: 'blackhole', releasedMs: 38_000, backMs: 44_000 } as const;
     const late = resumes(judgeLines(queue({ workerBackMs: 38_200 }), silenced));
-    expect(late.headline).toContain('only after the silent master was released');
+    expect(late.headline).toContain('only after the silent master came back');
     expect(late.why).not.toContain('budget');
     expect(late.subjects).toEqual([{ kind: 'worker', name: 'Deployment/worker' }]);
     expect(resumes(judgeLines(queue({ workerBackMs: 36_000 }), silenced)).headline).not.toContain(

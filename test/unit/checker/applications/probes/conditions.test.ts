@@ -340,7 +340,7 @@ test.each([
   ['no outage', /succeeded in all 81 tries/, false, {}],
   ['tries that could not be made', /could not be tried/, false, out(40, '?')],
   ['missing tries', /too far apart/, false, out(40, ' ')],
-  ['the error before the release', /no connection \(before the release\)$/, true, { 20: 'x', 40: 'R', 41: '.' }, silent(40)],
+  ['the error before the release', /no connection \(before the fault ended\)$/, true, { 20: 'x', 40: 'R', 41: '.' }, silent(40)],
   ['the last error without a recovery', /READONLY$/, true, { 20: 'x', 91: 'R' }, silent(90)],
   ['the only pod without its name', /budget 10.0s\)$/, true, { 10: ' ' }, { pods: [ready(5, ['a'])] }],
   ['the worst pod', /b was out longest/, true, out(28), twoPods],

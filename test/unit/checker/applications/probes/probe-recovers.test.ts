@@ -199,9 +199,7 @@ describe('a silent master', () => {
   test('whose release ended the outage is named', () => {
     expect(finding(outFor(20, 46), silent)).toMatchObject({
       verdict: 'fail',
-      observed: expect.stringMatching(
-        /only when the silent master was released.*before the release/,
-      ),
+      observed: expect.stringMatching(/only when the silent master came back.*before the release/),
       cause: { id: 'probe-waited-for-old-master' },
     });
   });

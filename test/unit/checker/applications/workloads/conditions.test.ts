@@ -83,7 +83,7 @@ const zones = (zone) => [
     ],
   },
 ];
-const unlisted = (fromS, toS) => ({ run: { coverage: { pods: [span(fromS, toS)] } } });
+const unlisted = (fromS, toS) => ({ run: { gaps: { pods: [span(fromS, toS)] } } });
 
 // biome-ignore format: one case in each line
 test.each([

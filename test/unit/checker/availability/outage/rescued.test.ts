@@ -31,7 +31,7 @@ function reason(
 
 test('an outage that lasted until the release proves no recovery', () => {
   expect(reason(10, 18.2)).toBe(
-    'it recovered only after redis-0 was released, 8.0s into the outage, so the release may have ended it; run again without --away',
+    'it recovered only after redis-0 came back, 8.0s into the outage, so that return may have ended it; run again without --away',
   );
   expect(
     reason(10, 18.2, { target: { ...victim, role: 'slave' }, promotedUs: null }),

@@ -66,7 +66,7 @@ describe('a master that is held from 10 to 50 s', () => {
     ['is released early, with too few Sentinels left', { fault: { ...heldUntil(20), targets: [master, replica] } }, 'fail'],
     ['has nobody to promote a replica', noPromotion, null],
     ['has an unknown timeout', { timingKnown: false }, 'unobserved'],
-    ['has replicas that nobody watched', { coverage: { pods: [span(45, 55)], servers: new Map() } }, 'stall'],
+    ['has replicas that nobody watched', { gaps: { pods: [span(45, 55)], servers: new Map() } }, 'stall'],
     ['is released early', { fault: heldUntil(20) }, 'unobserved'],
     ['is released after a failed election', { fault: heldUntil(20), events: [view(18, sentinelView(1, 0, { configEpoch: 2 }))] }, 'election'],
     ['is released early on a stalled host', { fault: heldUntil(20), stalls: [still(11, 19)] }, 'stall'],
@@ -93,14 +93,14 @@ describe('a master that is held from 10 to 50 s', () => {
 });
 
 const silentReplica = view(48, unreachable(serverView(1, 0)));
-const watched = (...gaps) => ({ coverage: { pods: [], servers: new Map([['uid-1', gaps]]) } });
+const watched = (...spans) => ({ gaps: { pods: [], servers: new Map([['uid-1', spans]]) } });
 // biome-ignore format: one case in each line
 test.each([
   ['answers', {}, false],
-  ['was never polled', { coverage: { pods: [], servers: new Map() } }, true],
+  ['was never polled', { gaps: { pods: [], servers: new Map() } }, true],
   ['was not polled then', watched(span(45, 55)), true],
   ['is ready and silent', { more: [silentReplica] }, true],
-  ['is silent in a report without proof of polls', { more: [silentReplica], coverage: null }, false],
+  ['is silent in a report without proof of polls', { more: [silentReplica], gaps: null }, false],
   ['is silent and not ready', { more: [silentReplica, pod(48, 1, { ready: false })] }, false],
   ['is silent as a victim', { more: [silentReplica], fault: { targets: [master, replica] } }, false],
   ['answers a moment later', { more: [silentReplica, view(52, serverView(1, 0))] }, false],

@@ -37,7 +37,7 @@ function runWith(
   const { plan } = base;
   return {
     ...base,
-    coverage: { servers: new Map(), pods: [], observer: [] },
+    gaps: { servers: new Map(), pods: [], observer: [] },
     faults: [dns, deleted],
     plan: {
       ...plan,

@@ -9,8 +9,8 @@ import { masterAt, seenAt, sentinelFault, sentinelIndex, unseenMoments } from '.
 /** The master is held down from 10 s to 50 s, and nothing is promoted. Times are seconds. */
 function judged(events: readonly RunEvent[]) {
   const sorted = events.toSorted((a, b) => a.atUs - b.atUs);
-  const coverage = { servers: new Map(), pods: [], observer: [] };
-  const run = { ...sentinelIndex(), events: sorted, stalls: hostStalls(sorted), coverage };
+  const gaps = { servers: new Map(), pods: [], observer: [] };
+  const run = { ...sentinelIndex(), events: sorted, stalls: hostStalls(sorted), gaps };
   return promotionFinding(run, sentinelFault({ held: true, releaseUs: 50e6 }), {
     target: masterAt(0),
     moments: { ...unseenMoments, stoppedUs: 10e6 },

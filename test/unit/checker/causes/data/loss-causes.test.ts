@@ -44,7 +44,7 @@ test.each([
 
 test('the events say who acknowledged the writes, how it got its role, and what discarded them', () => {
   expect(lossLines(lossIn(returns, lostAt(13).symptoms))).toEqual([
-    '+0.0s   fault f1: master-delete of redis-0',
+    '+0.0s   fault: master-delete of redis-0',
     '+7.0s   redis-0 started as a master',
     '+8.0s   redis-0 had acknowledged writes that were lost',
     '+10.0s  redis-1 was promoted',

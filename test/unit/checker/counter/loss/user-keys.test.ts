@@ -202,7 +202,7 @@ describe('a sample that has mostly vanished', () => {
     expect([verdict(3000), verdict(1)]).toEqual(['pass', 'inconclusive']);
   });
 
-  test('is excused after a fault that the plan does not claim to survive', () => {
+  test('is excused after a fault that the plan does not require Redis to survive', () => {
     const faults = [indexedFault({ id: 'f1', name: 'all-delete' })];
     expect(judged({ promoted: restarted }, (run) => ({ ...run, faults }))).toMatchObject({
       verdict: 'pass',

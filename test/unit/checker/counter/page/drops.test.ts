@@ -60,7 +60,7 @@ describe('a server that kept running while the number went from 3 to 1, at 4 s',
   });
   test('is not named if it was not observed for a while', () => {
     const servers = new Map([[view.uid, [{ fromUs: 3e6, toUs: 4e6 }]]]);
-    expect(named({ ...running(2), coverage: { servers, pods: [], observer: [] } })).toBeNull();
+    expect(named({ ...running(2), gaps: { servers, pods: [], observer: [] } })).toBeNull();
   });
   test('is not named if it never reported its process identity', () => {
     const topology = {

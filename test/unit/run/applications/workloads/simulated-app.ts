@@ -154,7 +154,7 @@ export function judgeWorkloads(events: readonly RunEvent[]) {
     fault: { ...account.fault, id, beginUs: atUs, endUs: injections[at + 1]?.atUs ?? endUs },
     recovery: { ...account.recovery, recoveredUs: windows[at]?.atUs ?? null },
   }));
-  const own = { events, endUs, coverage: null, stalls: hostStalls(events) };
+  const own = { events, endUs, gaps: null, stalls: hostStalls(events) };
   const run = { ...healthy.run, ...own, faults: perFault.map(({ fault }) => fault) };
   return {
     verdicts: survivesFindings({ run, perFault }).map(({ verdict }) => verdict),
