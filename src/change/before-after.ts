@@ -63,8 +63,9 @@ function titleOf(step: string, records: readonly FaultRecord[], { faultList }: R
   if (!first) return step === installStep ? 'the run as a whole' : step;
   const planned = stepOfFault(faultList, first.id);
   if (planned?.forcesElection) return 'master lost without warning';
-  const victims = records.filter(({ id }) => id === first.id).length;
-  const what = `${victims > 1 ? 'pods' : roles[first.target.role]} ${traitsOf(first).victimWas}`;
+  const victims = records.filter(({ id }) => id === first.id);
+  const several = victims.every(({ target }) => target.role === 'sentinel') ? 'Sentinels' : 'pods';
+  const what = `${victims.length > 1 ? several : roles[first.target.role]} ${traitsOf(first).victimWas}`;
   if (planned && isAimed(planned)) return `${what}, back during the election`;
   return first.name === defaultFault && planned?.hold === 'none' ? `${what}, back at once` : what;
 }

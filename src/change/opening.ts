@@ -12,7 +12,12 @@ const maxGapWords = 16;
 
 export function firstWords(text: string, max: number): string {
   const words = text.split(' ');
-  return words.length > max ? `${words.slice(0, max).join(' ')} …` : text;
+  if (words.length <= max) return text;
+  // Half a clause is harder to read than none.
+  return `${words
+    .slice(0, max)
+    .join(' ')
+    .replace(/^(.{40,})[,;] .*/, '$1')} …`;
 }
 
 /** Whether the check blocks, and why. */

@@ -126,7 +126,7 @@ export function convergenceFindings(
       deadlines === null
         ? {
             verdict: 'inconclusive' as const,
-            observed: 'the run ended before the fault was injected and ended',
+            observed: 'the run stopped before the fault was over',
             evidence: [],
           }
         : judge(id, deadlines);

@@ -175,7 +175,7 @@ function unclaimedText({ checks, faults: records, plan: { faults } }: Report): s
   const needed = faultClasses.filter((one) => tried.includes(one) || faults.claims.includes(one));
   const unclaimed = needed.filter((one) => !faults.claims.includes(one));
   return unclaimed.length > 0 && checks.some((one) => one.expectedRed && !one.asPlanned)
-    ? ` (faults of class ${unclaimed.join(' or ')} are not required; to make them count, pass --claims ${needed.join()})`
+    ? ` (Redis is not required to survive faults of class ${unclaimed.join(' or ')}; to make them count, pass --claims ${needed.join()})`
     : '';
 }
 
@@ -290,7 +290,7 @@ function withoutElection({ verdict, faults, checks }: Report): readonly string[]
     !fault.handover &&
     traitsOf(fault).takeover !== 'commanded';
   if (faults.some(({ name }) => name === upgradeFault))
-    return ["in the rollout, where the old pods' hooks run"];
+    return ["decided by the old pods' hooks, not by the new ones"];
   if (verdict !== 'pass') return [];
   if (abortedElections(faults).length > 0)
     return ['an election began and was aborted, so it promoted nobody'];

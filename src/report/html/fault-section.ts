@@ -45,7 +45,7 @@ export function faultSection(input: FaultInput, shown: 'open' | 'folded'): Marku
   const { fault, evidence } = input;
   const { target, mode, name, id } = fault;
   const counter = fault.counter && counterText(fault.counter);
-  const title = html`${id}: ${name} of ${target.pod} <span class="dim">${mode}</span>`;
+  const title = html`${name} of ${target.pod} <span class="dim">${mode} (${id})</span>`;
   const content = html`<figure>${chartOf(input)}</figure>
 <details><summary>Outage timeline</summary>
 <p>${target.pod} was ${roleText(target)} at ${fault.oldIp}, and is now at ${fault.newIp}. ${target.nodeId === null ? '' : `Node ${target.nodeId}.`}</p>${counter ? html`<p>${counter.answer}: ${counter.more}.</p>` : nothing}

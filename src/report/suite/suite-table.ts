@@ -146,7 +146,7 @@ export function contextLines({ environment, suite, rows }: SuiteReport): readonl
     ...rows.flatMap(({ id, ranAgain }) => (ranAgain ? ranAgainText(id, ranAgain) : [])),
     ...(unclaimed.length > 0
       ? [
-          `Faults of class ${unclaimed.join(' or ')} are not required; to make them count, pass --claims ${classes.join()}.`,
+          `Redis is not required to survive faults of class ${unclaimed.join(' or ')}; to make them count, pass --claims ${classes.join()}.`,
         ]
       : []),
     ...failed.map((id) => `${id} counts only if --claims has every class, or --only names it.`),

@@ -52,7 +52,7 @@ export function shortCauseLines(report: Report): Line[] {
     const events = diagnostics
       .flatMap(({ kind, lines }) => (kind === 'events' ? lines : []))
       .flatMap((line, at) => (at === 0 ? field('seen', line) : labelled(indent, line)));
-    const also = others.length > 0 ? ` (also ${checkIdsText(others)})` : '';
+    const also = others.length > 0 ? ` (likewise ${checkIdsText(others)})` : '';
     const checkLines = saysAll
       ? field('check', `${check.id}${also}: ${id}${text}`)
       : field('check', `${check.id}${also}: ${shortObservation(check)}`, isFirst ? 3 : 1);

@@ -23,7 +23,8 @@ function listedFaults({ faultList, faults }: Report): readonly FaultRecord[] {
 }
 
 function returnText({ name, hold, return: returned }: FaultRecord): string {
-  if (returned?.aim) return ' and let back during the election';
+  if (returned?.aim === 'hit' || returned?.aim === 'waited')
+    return ' and let back during the election';
   return name === defaultFault && hold === 'none' ? ' and let back at once' : '';
 }
 

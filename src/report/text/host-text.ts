@@ -5,7 +5,7 @@ import type { Report } from '../../model/report.ts';
 export function stalledHostText({ verdict, environment }: Report): string | null {
   const share = environment.host.stalledShare ?? 0;
   return verdict === 'fail' && share >= slowShare
-    ? `the host stalled for ${Math.round(100 * share)} % of the time from fault to recovery`
+    ? `the test machine stalled for ${Math.round(100 * share)} % of the time from fault to recovery`
     : null;
 }
 

@@ -65,8 +65,9 @@ export function failoverLines(
       hasFailedClient && rate === statistics.red ? ', not counting the failed clients' : '';
     return `${count} of ${faultsText(failovers)} ${what}${scope}${undecided}${bound}`;
   });
-  if (outageMs.max === null || failovers < minSamples) return counts;
-  const spread = `p50 ${quantileText(outageMs.p50)}${p95Text(outageMs.p95)}, max ${formatMs(outageMs.max)}`;
+  if (outageMs.max === null) return counts;
+  const quantiles = `p50 ${quantileText(outageMs.p50)}${p95Text(outageMs.p95)}, `;
+  const spread = `${failovers < minSamples ? '' : quantiles}max ${formatMs(outageMs.max)}`;
   return [...counts, `write outage per ${statistics.untimed ? 'decided ' : ''}fault: ${spread}`];
 }
 

@@ -330,6 +330,11 @@ describe('the workflow that init writes', () => {
     ]);
     const deciding = Object.keys(jobs).filter((id) => id.startsWith('decide'));
     expect([[gate.needs].flat(), gate.if]).toEqual([deciding, 'always()']);
+    // An earlier job that fails or is cancelled must neither skip the decision nor stand in for it.
+    for (const id of deciding) {
+      expect(jobs[id].if).toMatch(/^\$\{\{ !cancelled\(\) \}\}$/);
+      expect(JSON.stringify(jobs[id])).not.toMatch(/\.result|outputs\.parts/);
+    }
     const passes = (...results) => {
       const RESULT = gate.steps[0].env.RESULT.replaceAll(/\$\{\{.*?\}\}/g, () => results.shift());
       return spawnSync('/bin/sh', ['-ec', gate.steps[0].run], { env: { RESULT } }).status === 0;

@@ -220,7 +220,9 @@ test('the reason opens with what an inconclusive run decided, unless a failure w
 
 test('the reason of a failure names a stalled host', async () => {
   const { reason } = await check({ upgrade: [{ ...outcome(unapplied), ...stalledHost(0.5) }] });
-  expect(reason).toMatch(/^the test of the upgrade from the base fails; the host stalled for 50 %/);
+  expect(reason).toMatch(
+    /^the test of the upgrade from the base fails; the test machine stalled for 50 %/,
+  );
 });
 
 test('a cluster that cannot be deleted turns a pass into an error, and leaves a failure', async () => {
@@ -369,7 +371,7 @@ describe('a fresh install that fails', () => {
     });
     expect(headline()).toMatch(/⚠️ Pass.*nothing fails that does not fail in the base too/);
     expect(caveat()).toContain('Not tested: whether the checks that the base fails got worse');
-    expect(read('report/comment.md')).toContain('cannot get worse: routes-kept in master-delete');
+    expect(read('report/comment.md')).toContain('do not block: routes-kept in master-delete');
     expect(read('report/comment.md')).not.toContain('nothing can block');
   });
 

@@ -303,7 +303,12 @@ describe('the answer', () => {
       'no acknowledged write was lost, but the run with the edits',
       [red, decidedButStalled],
     ],
-    ['not-cured', 'fail', 'the host stalled for 99 %', [red, { ...red, ...stalledHost(0.99) }]],
+    [
+      'not-cured',
+      'fail',
+      'the test machine stalled for 99 %',
+      [red, { ...red, ...stalledHost(0.99) }],
+    ],
     ['not-shown', 'inconclusive', 'did not inject', [red, milder, milder]],
     [
       'cured-on-install',

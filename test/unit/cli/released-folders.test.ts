@@ -63,7 +63,7 @@ describe.each([
     const rto = (row: string) =>
       answers(judgeStored(at('suite', row)), null).find(({ topic }) => topic === 'outage')?.more;
     unpack();
-    expect(rto('held-delete')).toMatch(/held the fault for 1[1-4]\.\ds of it \(--hold none/);
+    expect(rto('held-delete')).toMatch(/the test itself caused 1[1-4]\.\ds of it \(--hold none/);
     expect(rto('plain-delete')).not.toContain('held');
   });
 });

@@ -30,7 +30,7 @@ test.each([
 ] as const)('%s with a stalled share of %f names the share: %s', (verdict, share, isNamed) => {
   const report = reportOf({ verdict, checks: [findingOf({ verdict })], ...stalledHost(share) });
   for (const text of outputsOf(report))
-    expect(text.includes(`host stalled for ${100 * share} % of the time`)).toBe(isNamed);
+    expect(text.includes(`test machine stalled for ${100 * share} % of the time`)).toBe(isNamed);
 });
 
 test('every output of an inconclusive run says what was decided', () => {

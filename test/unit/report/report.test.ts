@@ -256,7 +256,7 @@ describe('the terminal', () => {
       'Master redis-0 frozen; Master redis-0 killed (sample set-up)',
     );
     expect(of('process-pause', 'process-kill', 'partition')).toBe(
-      '3 faults of 3 kinds (sample set-up)',
+      '3 faults injected (sample set-up)',
     );
   });
   test('says once that the machine was too busy, with all checks that it left inconclusive', () => {
@@ -330,8 +330,9 @@ describe('summary.md', () => {
     expect(head).toContain('**Result** Passed: 15 of 15 checks passed');
     expect(head).toContain('**Fault target** redis-0: master of slots 0-5460, deleted');
     expect(head).toContain(
-      '**Write outage (RTO)** 7.5s: budget 13.0s; a replica was promoted after 7.4s',
+      '**Write outage (RTO)** 7.5s: budget 13.0s (10.0s predicted + 3.0s margin)\n',
     );
+    expect(text).toMatch(/The figures in full.*a replica was promoted after 7\.4s/s);
     expect(head).toMatch(
       /\*\*Acknowledged writes lost \(RPO\)\*\* None: all [\d,]+ acknowledged writes were kept/,
     );

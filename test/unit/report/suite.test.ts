@@ -136,14 +136,14 @@ describe('the table', () => {
       'FAIL  1 passed, 1 failed, 1 skipped, 1 failed (not required); never recovered from d',
       '  - b: counter-continuity: 12 <b>lost</b> | gone',
       '',
-      'Fault  Outcome               Write outage (RTO)  Acknowledged writes lost (RPO)  Time degraded',
-      'a      passed                7.2s                0                               15.0s',
-      'b      failed                7.2s                12                              15.0s',
-      'c      skipped               –                   –                               –',
+      'Fault  Outcome                Write outage (RTO)  Acknowledged writes lost (RPO)  Time degraded',
+      'a      passed                 7.2s                0                               15.0s',
+      'b      failed                 7.2s                12                              15.0s',
+      'c      skipped                –                   –                               –',
       'd      failed (not required)  at least 7.2s       not measured                    not recovered',
       '',
       expect.stringContaining('cluster on kind'),
-      expect.stringContaining('are not claimed'),
+      expect.stringContaining('is not required to survive'),
       'NOTE  c: its reason',
       'NOTE  d: slots-covered: down',
     ]);
@@ -153,7 +153,7 @@ describe('the table', () => {
     const textWith = (report: Partial<Report>) =>
       suiteText(suiteOf([ran('a'), ran('b', report, false)]), 'out');
     expect(textWith(excused)).toMatch(/^PASS.*never recovered from b$/m);
-    expect(textWith({ checks: excused.checks ?? [] })).toMatch(/^PASS.*\(not claimed\)$/m);
+    expect(textWith({ checks: excused.checks ?? [] })).toMatch(/^PASS.*\(not required\)$/m);
   });
 
   test('has a line for each row as it ends', () => {
@@ -175,7 +175,9 @@ describe('the table', () => {
   test('a pass with a warning says so in its headline, which comes first', () => {
     const warnings = [{ id: 'stale-reads', message: 'old', evidence: [] }];
     const warned = suiteOf([ran('a', { warnings }), ran('b', { warnings })]);
-    expect(suiteText(warned, 'out')).toMatch(/^\nPASS, 1 warning; rows: 2 passed.*Outcome.*WARN/s);
+    expect(suiteText(warned, 'out')).toMatch(
+      /^\nPASS, 1 warning; faults: 2 passed.*Outcome.*WARN/s,
+    );
     expect(suiteMarkdown(warned)).toMatch(/^## ⚠️ Pass, 1 warning: 2 passed/);
     expect(suitePage(warned)).toContain('<span class="verdict lossy">PASS, 1 warning</span>');
     const failed = suiteOf([ran('a', { ...lossy, warnings })]);
@@ -187,7 +189,7 @@ describe('the table', () => {
     const allowed = suiteOf([ran('a', lost(80)), ran('b'), ran('c', lost(90))]);
     const mark = 'PASS, 170 writes lost in a, c';
     expect(suiteLines(allowed, 'out')).toContainEqual({
-      label: `${mark}; rows: `,
+      label: `${mark}; faults: `,
       tone: 'open',
       text: '3 passed',
     });
@@ -229,7 +231,7 @@ describe('the table', () => {
 });
 
 describe('a failure that --claims all excuses', () => {
-  const advice = 'class one-pod are not required; to make them count, pass --claims one-pod,all';
+  const advice = 'class one-pod; to make them count, pass --claims one-pod,all';
 
   test('is named in a suite, with the claims that make it count', () => {
     const all = { row: rowOf({ ...head('a'), fault: 'all-delete' }, passed), report: passed };

@@ -173,7 +173,7 @@ describe('a victim that was released sooner than asked', () => {
   ])('leaves the outage inconclusive: %s', (_, awayMs) => {
     const found = outage({ plan: away(awayMs) });
     expect(found.verdict).toBe('inconclusive');
-    expect(found.observed).toMatch(/released 395ms after its replica's promotion/);
+    expect(found.observed).toMatch(/let back 395ms after its replica's promotion/);
   });
   test('a node timeout above 5 s requires a longer hold', () => {
     const timeout: EventBody = {

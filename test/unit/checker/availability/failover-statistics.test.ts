@@ -63,10 +63,11 @@ describe('the statistics of several failovers', () => {
     expect(statistics && statisticsLines(statistics)).toEqual([
       '0 of 2 faults failed a check',
       '0 of 2 faults lost an acknowledged write',
-      'write outage per fault: p50 100ms, max 7.5s',
+      'write outage per fault: max 7.5s',
     ]);
-    expect(statistics && detailLines(statistics)).toContain(
-      'true rate of faults that failed a check: at most 78 % (95 % confidence)',
+    expect(detailLines(statistics).join()).not.toContain('true rate');
+    expect(detailLines({ ...statistics, red: { count: 0, of: 5, upper: 0.45 } })).toContain(
+      'true rate of faults that failed a check: at most 45 % (95 % confidence)',
     );
   });
 

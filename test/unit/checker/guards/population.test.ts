@@ -125,7 +125,7 @@ describe('inconclusive', () => {
     });
     expect(failedChecks(evaluation)).toEqual([]);
     expect(check(evaluation, 'topology-converged').observed).toBe(
-      'the run ended before the fault was injected and ended',
+      'the run stopped before the fault was over',
     );
   });
 });

@@ -162,7 +162,7 @@ describe('what a repeat decides', () => {
     ]);
     for (const text of [summaryText(report, 'report'), summaryMarkdown(report)]) {
       expect(text).toContain('f1.2 repeats f1');
-      expect(text).toContain('a stall in f1 may have lengthened it');
+      expect(text).toContain('a stall of the host may have lengthened it');
     }
   });
 

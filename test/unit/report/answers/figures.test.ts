@@ -65,7 +65,9 @@ describe('a marked attempt', () => {
   test("gives the app's outage, but no time to compare or trend", () => {
     const report = judged(recorded('repeat-hides-app-outage'));
     expect(report.verdict).toBe('pass');
-    expect(shown(report, 'app')).toMatch(/^Up to [12]\d\.\ds \(host stalled\): .*a stall in f1/);
+    expect(shown(report, 'app')).toMatch(
+      /^Up to [12]\d\.\ds \(host stalled\): .*a stall of the host/,
+    );
     expect(figuresOf(report).find(({ id }) => id === 'probe:page')?.value).toBeLessThan(5000);
     const samples = trendRunOf(report).samples.filter(({ id }) => id === 'outage');
     expect(samples).toMatchObject([{ value: report.trials.outagesMs.at(-1) }]);
@@ -78,7 +80,7 @@ describe('a marked attempt', () => {
       ?.expected.split(' ')
       .at(-1);
     expect(report.attempts).toBeUndefined();
-    expect(shown(report, 'outage')).toContain(`s: budget ${budget}; a replica was promoted`);
+    expect(shown(report, 'outage')).toContain(`s: budget ${budget} (`);
   });
 });
 

@@ -71,7 +71,7 @@ describe('a master that is cut off and acknowledges writes that it then loses', 
 test('a failover that loses nothing has one outage', () => {
   const ms = healthy.operations.longestOutageMs;
   expect(rtoOf(healthy)).toEqual({ ms, atLeast: null, lost: 0, heldMs: null });
-  expect(shown(healthy)?.more).toMatch(/^budget [\d.]+s; a replica was promoted/);
+  expect(shown(healthy)?.more).toMatch(/^budget [\d.]+s \(.* margin\); a replica was promoted/);
   expect(healthy.trials.survivingGapsMs).toBeUndefined();
 });
 

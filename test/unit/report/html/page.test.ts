@@ -161,7 +161,7 @@ describe('report.html', () => {
     const page = htmlPage({ ...input, report: { ...report, faults, checks } });
     expect(page.length).toBeLessThan(2_000_000);
     expect(page.match(/<div id="fault-/g)).toHaveLength(12);
-    expect(page).toMatch(/<details open><summary><h2>f333: /);
+    expect(page).toMatch(/<details open><summary><h2>[^<]+<span class="dim">[^<]+\(f333\)/);
     expect(page).toContain('the other 392 faults');
     expect(page.match(/passed 400 times/g)?.length).toBeGreaterThan(5);
     const missing = [...page.matchAll(/href="#([^"]+)"/g)].filter(

@@ -48,7 +48,7 @@ test('the headline and the table set a probe beside Redis', () => {
 test('a pass says that a probe shows no loss, and a run without probes has no table', () => {
   for (const text of [summaryText(healthy, 'report'), summaryMarkdown(healthy)]) {
     expect(text).toContain('says nothing about lost data');
-    expect(text).toContain('counter-continuity passed; what probes wrote is not checked');
+    expect(text).toContain('were kept; what probes wrote is not checked');
   }
   expect(`${summaryText(plain, 'report')}${summaryMarkdown(plain)}`).not.toContain('Probes');
 });

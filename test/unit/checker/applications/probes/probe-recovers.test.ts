@@ -199,7 +199,9 @@ describe('a silent master', () => {
   test('whose release ended the outage is named', () => {
     expect(finding(outFor(20, 46), silent)).toMatchObject({
       verdict: 'fail',
-      observed: expect.stringMatching(/only when the silent master came back.*before the release/),
+      observed: expect.stringMatching(
+        /only when the silent master came back.*before the fault ended/,
+      ),
       cause: { id: 'probe-waited-for-old-master' },
     });
   });
