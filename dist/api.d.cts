@@ -638,7 +638,7 @@ export type ChangeResult = {
       readonly kind: "work-stood-still";
       readonly workload: string;
       readonly role: "contender" | "producer" | "worker";
-      /** It resumed only after the silent master was released. */
+      /** It resumed only after the silent master came back. */
       readonly afterRelease?: boolean | undefined;
     } | {
       readonly kind: "workload-down";
@@ -1689,6 +1689,10 @@ export type Report = {
     };
     readonly outageBudget?: undefined | {
       readonly ms: null | number;
+      readonly parts?: ReadonlyArray<{
+        readonly name: string;
+        readonly ms: number;
+      }> | undefined;
       readonly afterRefusal?: boolean | undefined;
       readonly countedMs?: number | undefined;
     };
@@ -1741,6 +1745,10 @@ export type Report = {
       };
       readonly outageBudget?: undefined | {
         readonly ms: null | number;
+        readonly parts?: ReadonlyArray<{
+          readonly name: string;
+          readonly ms: number;
+        }> | undefined;
         readonly afterRefusal?: boolean | undefined;
         readonly countedMs?: number | undefined;
       };
@@ -1790,6 +1798,10 @@ export type Report = {
       };
       readonly outageBudget?: undefined | {
         readonly ms: null | number;
+        readonly parts?: ReadonlyArray<{
+          readonly name: string;
+          readonly ms: number;
+        }> | undefined;
         readonly afterRefusal?: boolean | undefined;
         readonly countedMs?: number | undefined;
       };
