@@ -62,13 +62,15 @@ export async function differencesOf(
   const rows = [...plain, ...checksums].toSorted((a, b) => rank(a) - rank(b));
   const places = await placesInValues(rows, base, head);
   const isSecret = secretTest([base, head]);
+  // A masked line gets a row of its own, unless its script has other changed lines.
+  const textOf = (row: Row) => `${objectName(row.object)} ${fieldText(row)}`;
+  const scripts = new Set(rows.filter((row) => isOfScript(row) && !isSecret(row)).map(textOf));
   return rows.map((row) => {
     const { object, path, line } = row;
     const isWhole = path.length === 0;
     const display = isWhole ? () => 'present' : isSecret(row) ? hiddenValue : displayValue;
     const shown = (value: unknown) => (value === undefined ? null : display(value, row));
     const isGone = isWhole && row.after === undefined;
-    const isConfigLine = object.kind === 'ConfigMap' && line !== undefined;
     return {
       field: fieldText(row),
       before: shown(row.before),
@@ -76,7 +78,7 @@ export async function differencesOf(
       place: isGone
         ? { object: objectName(object) }
         : (places.get(keyOf(row)) ?? placeOf(object, path, line)),
-      ...(isOfScript(row) && (isConfigLine || !isSecret(row)) && { isOfScript: true }),
+      ...(isOfScript(row) && scripts.has(textOf(row)) && { isOfScript: true }),
     };
   });
 }
