@@ -12,7 +12,8 @@ const script = `for one in $(grep -lx pause /proc/[0-9]*/comm); do
 done
 ls /run | grep rkc-
 [ ! -e /etc/kubernetes/admin.conf ] || kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes -o 'jsonpath={range .items[?(@.spec.unschedulable)]}unschedulable{end}'
-grep -lE '^State:[[:space:]]T' /proc/[0-9]*/status >/dev/null 2>&1 && echo paused
+# Without -q, grep fails when any process ends meanwhile, whatever it has found.
+grep -qsE '^State:[[:space:]]T' /proc/[0-9]*/status && echo paused
 true`;
 
 /** What a disturbance changes on a kind node, as its container shows it; `off` where it does not run. */
