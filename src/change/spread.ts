@@ -10,7 +10,9 @@ import { toolVersion } from '../platform/tool-version.ts';
 import { hideChartSecrets, undeployedSecrets } from '../redact/chart-secrets.ts';
 import { refuseInputs } from '../stored/stored-reports.ts';
 import { openStoredRuns, type StoredRuns } from '../trials/stored-runs.ts';
-import { commitOf } from './base/base-checkout.ts';
+import { objectsDigest, renderingsOf } from '../trials/suite/digests.ts';
+import { commitOf, inBase } from './base/base-checkout.ts';
+import type { Side } from './change.ts';
 import { planFile, settingsOf } from './compare/read-change.ts';
 import type { ChangeRequest } from './context.ts';
 import type { ChangeToTest } from './steps/run-steps.ts';
@@ -43,7 +45,15 @@ export async function storedRunsOf(context: ChangeToTest): Promise<StoredRuns | 
     // In a workflow, every job takes the same steps before the Action.
     (!workflowInputs && (await hasEdits(signal)) ? 'files are not committed' : null);
   if (why !== null) return why;
-  const { objects = [], leftOut = [] } = 'source' in change.head ? change.head.source : {};
+  const head = 'source' in change.head ? change.head : null;
+  const { objects = [], leftOut = [] } = head?.source ?? {};
+  // A commit does not stand for generated files, or for a chart that is downloaded.
+  const digestOf = async (side: Side | null) =>
+    side && objectsDigest(await renderingsOf(side.plan, signal), shownForeign);
+  const digests = {
+    change: await digestOf(head),
+    base: await inBase(base, () => digestOf(change.base)),
+  };
   // Each job has its checkouts in other folders. The base may be inside the working folder.
   const folders = [
     [realpathSync(base), '<base>'],
@@ -64,7 +74,7 @@ export async function storedRunsOf(context: ChangeToTest): Promise<StoredRuns | 
       // The name of a probe may be made of a secret path.
       const safe = { ...shown, probes: probes?.map(({ name: _, ...probe }) => probe) };
       const deployed: unknown = JSON.parse(JSON.stringify(safe, portable));
-      return { toolVersion, commits, planPath, name, plan: deployed };
+      return { toolVersion, commits, digests, planPath, name, plan: deployed };
     },
   });
 }

@@ -1,7 +1,7 @@
 /**
- * Digests of what all parts of one suite have in common. What may differ between runners is left
- * out: the seed, the folders, the cluster, the namespace and whatever a chart draws. So are secrets
- * and their checksums, because a digest would let one test a guess.
+ * Digests of what all parts of a suite or a check have in common. What may differ between runners
+ * is left out: the seed, the folders, the cluster, the namespace and whatever a chart draws. So are
+ * secrets and their checksums, because a digest would let one test a guess.
  */
 
 import { suggestsSecret } from '../../kube/helm/chart-values.ts';
@@ -73,16 +73,20 @@ export function suiteDigests(
     probes: shown.probes?.map(withShortHost),
     assert: plan.assert,
   };
+  return {
+    settingsSha256: digestOf(publicPart(settings, redact, ['namespace'])),
+    setupSha256: objectsDigest(renderings, redact),
+  };
+}
+
+export function objectsDigest(renderings: readonly Rendering[], redact: Redact): string {
   const [first, second = first] = renderings.map((objects) =>
     objects.filter(({ kind }) => kind !== 'Secret' && kind !== 'Namespace'),
   );
   // A chart's annotations may hold a date, which two renderings do not reveal.
   const ignoredKeys = renderings.length > 1 ? ['namespace', 'annotations'] : ['namespace'];
-  return {
-    settingsSha256: digestOf(publicPart(settings, redact, ['namespace'])),
-    // Redaction hides only some of the values that a chart draws, so the comparison comes first.
-    setupSha256: digestOf(publicPart(commonPart(first, second), redact, ignoredKeys)),
-  };
+  // Redaction hides only some of the values that a chart draws, so the comparison comes first.
+  return digestOf(publicPart(commonPart(first, second), redact, ignoredKeys));
 }
 
 function withShortHost(probe: ProbePlan): ProbePlan {

@@ -18,7 +18,9 @@ import { changeLines } from '../../../src/change/result-text.ts';
 import * as failover from '../../../src/checker/failover-facts.ts';
 import { freshInstall } from '../../../src/checker/upgrade-facts.ts';
 import { emptySource } from '../../../src/plan/plan-source.ts';
+import { withOutlet } from '../../../src/platform/outlet.ts';
 import { seededRandom } from '../../../src/platform/random.ts';
+import { filterOf } from '../../../src/redact/filter.ts';
 import * as comparison from '../../../src/run/stages/add-fresh-install.ts';
 import { openReportFolder } from '../../../src/stored/report-folder.ts';
 import { faultOf, findingOf, reportOf } from '../action/report.ts';
@@ -797,6 +799,18 @@ describe('a check that is spread over jobs', () => {
     expect(kinds).toEqual(['fresh-install', 'upgrade']);
   });
 
+  test.each(['.', '../base'])('takes no run of other untracked files in %s', async (side) => {
+    execFileSync('git', ['rm', '--cached', 'redis.yaml'], { cwd: side });
+    writeFileSync(join(side, '.git/info/exclude'), 'redis.yaml');
+    writeFileSync(join(side, 'other.yaml'), '');
+    commit(side);
+    await matrix({}, 'first');
+    expect((await job({}, null)).kinds).toEqual([]);
+    const file = join(side, 'redis.yaml');
+    writeFileSync(file, read(file).replace('grep -q PONG', 'grep -qx PONG'));
+    expect((await job({}, null)).kinds).toEqual(['fresh-install', 'upgrade']);
+  });
+
   test('keeps the decided runs in a further attempt, and makes the undecided ones anew', async () => {
     const open = { id: 'app-survives', verdict: 'inconclusive', doubt: 'ambiguous' };
     const outcomes = { 'fresh-install': [outcome(open)] };
@@ -811,17 +825,27 @@ describe('a check that is spread over jobs', () => {
     expect(await job({}, null)).toMatchObject({ verdict: 'pass', kinds: ['upgrade'] });
   });
 
-  test('stores no secret of a chart value, and no path of its machine', async () => {
+  test('stores no secret of a chart value or path of its machine, and allows for drawn values', async () => {
+    const drawn = `apiVersion: v1
+kind: ConfigMap
+metadata: {name: drawn}
+data: {id: "{{ randAlphaNum 9 }}", note: "{{ .Values.auth.password }}"}
+`;
     for (const side of ['.', '../base']) {
       cpSync(join(side, 'redis.yaml'), join(side, 'chart/templates/redis.yaml'));
       writeFileSync(join(side, 'chart/Chart.yaml'), 'apiVersion: v2\nname: a\nversion: 1.0.0\n');
+      writeFileSync(join(side, 'chart/templates/drawn.yaml'), drawn);
       commit(side);
     }
     const values = { manifests: undefined, chart: 'chart', set: ['auth.password=walrus-tusk'] };
-    await matrix({}, 'first', values);
+    await withOutlet(filterOf, () => matrix({}, 'first', values));
     const records = globSync('../parts/**/part.json').map(read);
     expect(records.join()).toContain('auth.password=******');
     expect(records.join()).not.toMatch(/walrus|check-runs-/);
+    // No digest tells one password from another, so none lets a guess be tested.
+    const other = { ...values, set: ['auth.password=narwhal-horn'] };
+    const { kinds } = await withOutlet(filterOf, () => job({}, null, { values: other }));
+    expect(kinds).toEqual([]);
   });
 
   test('refuses to empty the folder of the earlier jobs', async () => {
