@@ -67,7 +67,7 @@ export interface Experiment {
 
 export interface ExperimentContext extends RunningContext<Change> {
   readonly linted: LintedChange | null;
-  /** Asked before each repeat, because a steady fact needs none. */
+  /** Asked while an experiment is undecided, because a steady fact needs no further run. */
   readonly steadyBlock?: (() => Promise<Block | null>) | undefined;
 }
 
@@ -197,7 +197,8 @@ export async function runExperiment(
     if (trial) samples[side].push(sampleOf(experiment, side, trial, why === null));
     const decision = blame(samples.change, why === null ? samples.base : null);
     const [next] = decision.next;
-    const steady = (next && (await context.steadyBlock?.())) || null;
+    const isOpen = next !== undefined || decision.verdict === 'inconclusive';
+    const steady = (isOpen && (await context.steadyBlock?.())) || null;
     if (steady || !next) {
       await observe({ ...experiment, control }, samples, context);
       return { samples, decision, whyNoControl: why, steady };

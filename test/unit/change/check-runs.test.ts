@@ -286,6 +286,19 @@ describe('a worse failover', () => {
     expect(result).toMatchObject({ comparison: 'worse', kinds: ['fresh-install', 'control'] });
   });
 
+  test('outranks an upgrade that stays undecided', async () => {
+    // A run that is a repeat itself gets no further one.
+    const environment = { ...stalledHost(0).environment, secondRun: 'host-stall' };
+    const upgrade = [{ ...decidedButStalled, environment }];
+    expect(await check({ upgrade }, { events })).toMatchObject({
+      verdict: 'fail',
+      comparison: 'worse',
+      reason: 'this change makes the failover worse',
+    });
+    const same = { ...events, 'fresh-install': [reported] };
+    expect(await check({ upgrade }, { events: same })).toMatchObject({ verdict: 'inconclusive' });
+  });
+
   describe('by a hook that fails', () => {
     const stop = (hasFailedHook) => ({ isHandover: null, overGrace: [], hasFailedHook });
     async function withHook(ofRuns) {
