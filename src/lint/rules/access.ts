@@ -92,7 +92,7 @@ export const accessRules: readonly LintRule[] = [
       return {
         origin: originOf(server, server.login().by),
         message: changesRole
-          ? `${changesRole} has a password and no masterauth, so it cannot sync as a replica, which a failover makes it`
+          ? `${changesRole} has a password, but masterauth is not set, so it cannot sync as a replica, which a failover makes it`
           : 'no replica can log in to its master, so none has the data',
       };
     },
