@@ -31,7 +31,7 @@ jobs:
           form: self
           outage-budget: 30s
       - if: always()
-        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: redis-chaos-own-app
           path: ${{ steps.chaos.outputs.report-dir }}
@@ -59,7 +59,7 @@ jobs:
           namespace: redis-chaos
           manifests: deploy/redis
       - if: always()
-        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: redis-chaos-own-cluster
           path: ${{ steps.chaos.outputs.report-dir }}

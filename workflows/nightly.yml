@@ -38,7 +38,7 @@ jobs:
           budget: 240m # leaves the last row an hour before the job's limit
           seed: ${{ inputs.seed }}
       - if: always()
-        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: redis-chaos-nightly-${{ matrix.name }}
           path: ${{ steps.chaos.outputs.report-dir }}
@@ -54,7 +54,7 @@ jobs:
     permissions:
       actions: read # the history is an artifact of the previous run
     steps:
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           pattern: redis-chaos-nightly-*
           path: tonight
@@ -64,14 +64,14 @@ jobs:
           trend: tonight
           history-token: ${{ github.token }}
       - if: ${{ !cancelled() && steps.trend.outputs.history-dir != '' }}
-        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: redis-chaos-history
           path: ${{ steps.trend.outputs.history-dir }}
           retention-days: ${{ steps.trend.outputs.history-days }}
           overwrite: true
       - if: ${{ !cancelled() && steps.trend.outputs.summary-file != '' }}
-        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: report.html # what overwrite looks for, when the job is run again
           path: ${{ steps.trend.outputs.report-dir }}/report.html

@@ -66,7 +66,7 @@ jobs:
           part: ${{ matrix.part.index }}/${{ matrix.part.count }}
       - if: always()
         continue-on-error: true # a full artifact storage must not block the merge
-        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: redis-chaos-part-first-${{ matrix.part.index }}
           path: ${{ steps.chaos.outputs.report-dir }}
@@ -93,7 +93,7 @@ jobs:
           path: .redis-chaos-base
           persist-credentials: false
       - continue-on-error: true # a run that is missing is made again
-        uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           pattern: redis-chaos-part-first-*
           path: ${{ runner.temp }}/parts
@@ -125,7 +125,7 @@ jobs:
           path: .redis-chaos-base
           persist-credentials: false
       - continue-on-error: true # a run that is missing is made again
-        uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           pattern: redis-chaos-part-first-*
           path: ${{ runner.temp }}/parts
@@ -138,7 +138,7 @@ jobs:
           part: ${{ matrix.part.index }}/${{ matrix.part.count }}
       - if: always()
         continue-on-error: true # a full artifact storage must not block the merge
-        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: redis-chaos-part-second-${{ matrix.part.index }}
           path: ${{ steps.chaos.outputs.report-dir }}
@@ -163,7 +163,7 @@ jobs:
           path: .redis-chaos-base
           persist-credentials: false
       - continue-on-error: true # a run that is missing is made again
-        uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           pattern: redis-chaos-part-*
           path: ${{ runner.temp }}/parts
@@ -175,7 +175,7 @@ jobs:
           parts: ${{ runner.temp }}/parts
       - if: always()
         continue-on-error: true
-        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: redis-chaos-report
           path: ${{ steps.chaos.outputs.report-dir }}

@@ -35,7 +35,7 @@ jobs:
           base: ${{ github.event_name == 'merge_group' && '.redis-chaos-base' || 'HEAD^1' }}
       - if: always()
         continue-on-error: true # a full artifact storage must not block the merge
-        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: redis-chaos-report
           path: ${{ steps.chaos.outputs.report-dir }}

@@ -32,7 +32,7 @@ jobs:
           seed: ${{ github.run_number }} # one seed for all parts
           fail-on-inconclusive: false # the merge decides that
       - if: always()
-        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: redis-chaos-part-${{ matrix.part }}
           path: ${{ steps.chaos.outputs.report-dir }}
@@ -49,10 +49,10 @@ jobs:
           repository: org/redis-k8s-chaos
           ref: 0123456789abcdef0123456789abcdef01234567
           persist-credentials: false
-      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
         with:
           node-version: 26
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           pattern: redis-chaos-part-*
           path: parts
@@ -60,7 +60,7 @@ jobs:
       - if: always() && hashFiles('merged/summary.md') != ''
         run: cat merged/summary.md >> "$GITHUB_STEP_SUMMARY"
       - if: always()
-        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: redis-chaos-suite
           path: merged
