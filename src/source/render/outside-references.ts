@@ -9,7 +9,7 @@ import { kustomizationNames } from '../../kube/kustomize/words.ts';
 import { asList, type JsonMap } from '../../model/json-value.ts';
 import { planField, planFieldIds } from '../../plan/fields.ts';
 import type { PlanValues } from '../../plan/plan-values.ts';
-import { type ReachKind, type Use, usesOf } from '../../plan/reach.ts';
+import { chartReach, type ReachKind, type Use, usesOf } from '../../plan/reach.ts';
 import { confinedPath } from '../../platform/confined-path.ts';
 import { isOutside, listFolder, pathKind } from '../../platform/files.ts';
 import { hasSecrets, requireOwnCheckout } from '../../platform/own-checkout.ts';
@@ -175,7 +175,13 @@ export async function* chartReferences(
     if (!dependencyFile.test(entry.name)) continue;
     const documents = await documentsIn(path);
     if (documents === null && isTop) yield { path, isUnreadable: true };
-    for (const dependency of (documents ?? []).flatMap(localDependencies)) {
+    const repositories = (documents ?? []).flatMap(repositoriesOf);
+    // A Helm plugin downloads with the job's credentials.
+    if (isTop && repositories.flatMap(chartReach).some(({ kind }) => kind === 'program'))
+      yield { path, mayDownload: true };
+    for (const dependency of repositories.flatMap(
+      (one) => /^file:\/\/(.*)/s.exec(one)?.[1] ?? [],
+    )) {
       // A path through a link may climb from where the link is, or from where it leads.
       for (const from of new Set([chart.path, folder]))
         yield* chartReferences({ file: path, path: resolve(from, dependency) }, seen);
@@ -183,10 +189,8 @@ export async function* chartReferences(
   }
 }
 
-function localDependencies({ dependencies }: JsonMap): string[] {
-  return asList(dependencies).flatMap(
-    (one) => /^file:\/\/(.*)/s.exec(String(fieldsOf(one).repository))?.[1] ?? [],
-  );
+function repositoriesOf({ dependencies }: JsonMap): string[] {
+  return asList(dependencies).map((one) => String(fieldsOf(one).repository));
 }
 
 /** For each kind, why it needs the repository's own commit, or else the paths to confine. */

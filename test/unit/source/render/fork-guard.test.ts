@@ -12,6 +12,7 @@ import { findOnPath } from '../../../../src/platform/find-on-path.ts';
 import { commandPaths } from '../../../../src/platform/own-checkout.ts';
 import { planFrom, readPlan } from '../../../../src/source/plan-from.ts';
 import {
+  chartReferences,
   guardReferences,
   manifestReferences,
 } from '../../../../src/source/render/outside-references.ts';
@@ -282,6 +283,19 @@ describe('charts', () => {
   ])("a fork's %s is refused with %j", async (path, files) => {
     openJob(files)('fork');
     await expect(lintWith({ chart: path })).rejects.toThrow(/outside/);
+  });
+
+  const walk = () => guardReferences('chart', chartReferences({ path: 'chart' }, new Set(), true));
+  const needing = (url: string) => ({
+    'chart/Chart.yaml': chart('kv', `, dependencies: [{name: a, repository: "${url}"}]`),
+  });
+
+  test("only a fork's is refused for a dependency that needs a plugin", () =>
+    expectOnlyForkRefused(needing('s3://bucket.invalid/charts'), walk));
+
+  test('a fork may have a dependency that Helm downloads itself', async () => {
+    openJob(needing('oci://charts.invalid/a'))('fork');
+    await expect(walk()).resolves.toBeUndefined();
   });
 
   test.skipIf(!hasHelm).each(['chart', 'helmfile.yaml', '../job/chart'])(
