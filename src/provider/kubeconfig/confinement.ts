@@ -73,10 +73,11 @@ export function withConfinement<P extends Provider>(provider: P, options: Confin
     // No trial shows this, because we must not dial what such a policy opens.
     const [opening] = await foreignOpenings(pods, signal);
     if (opening) throw unconfinable(opening);
-    const trial = await tryPolicy(options, { ...open, needsApi: planned.some(usesApi) }, signal);
+    // A pod may start unprotected under a policy that is new, so ours must be older than the trial's.
+    await follow(signal);
+    const trial = await tryPolicy(options, { ...open, needsApi: usesApi(planned) }, signal);
     open = { ...open, podIps: trial.podIps };
     if (trial.hasLapsed) gaps.add('the cluster let a new pod through a trial policy for a moment');
-    await follow(signal);
     void (async () => {
       // After a failure the pods stay isolated, and the next turn makes up for it.
       while (!ended.aborted)
@@ -112,11 +113,15 @@ function without(objects: readonly KubeObject[], others: readonly KubeObject[]):
   return objects.filter(({ metadata: { name } }) => !others.some((o) => o.metadata.name === name));
 }
 
-/** Whether the object gives a pod rights, or an account that may have some. */
-function usesApi(object: KubeObject): boolean {
-  const { serviceAccountName, automountServiceAccountToken } = podSpecOf(object);
-  const hasAccount = Boolean(serviceAccountName) && automountServiceAccountToken !== false;
-  return object.kind === 'RoleBinding' || hasAccount;
+/** Whether the objects give a pod rights, or the token of an account that may have some. */
+export function usesApi(objects: readonly KubeObject[]): boolean {
+  const accounts = objects.filter(({ kind }) => kind === 'ServiceAccount');
+  return objects.some((object) => {
+    const { serviceAccountName, automountServiceAccountToken: ofPod } = podSpecOf(object);
+    const account = accounts.find(({ metadata }) => metadata.name === serviceAccountName);
+    const hasToken = (ofPod ?? account?.automountServiceAccountToken) !== false;
+    return object.kind === 'RoleBinding' || (Boolean(serviceAccountName) && hasToken);
+  });
 }
 
 /** A policy sees the addresses behind the Service `kubernetes`. Without the right to list them, one. */

@@ -30,6 +30,8 @@ const trialLabel = 'redis-k8s-chaos/trial';
 const container = 'trial';
 /** For the network plugin to learn of the policy and the pod. */
 const enforcementMs = 15_000;
+/** One connection may fail by chance, and each reaches only one of several API servers. */
+const roundsNeeded = { plain: 2, withApi: 20 };
 
 /** Node starts too slowly to see a pod's first moment, so a shell dials before it and prints as a round does. */
 function diallingFirst(pod: KubeObject): KubeObject {
@@ -116,7 +118,7 @@ export async function tryPolicy(
 }
 
 /**
- * Waits for two rounds as the policy wants them, because one connection may fail by chance.
+ * Waits for a series of rounds as the policy wants them.
  * @returns whether a forbidden connection was made before, other than the pod's first
  */
 export async function judgeTrial(
@@ -128,22 +130,23 @@ export async function judgeTrial(
   let rounds: readonly string[] = [];
   const leaks = (round: string): boolean => round[1] === '1';
   const holds = (round: string): boolean => round.startsWith(needsApi ? '101' : '10');
+  const needed = needsApi ? roundsNeeded.withApi : roundsNeeded.plain;
   const wait = { what: 'a trial policy to hold', timeoutMs: enforcementMs, everyMs: 250 };
   const hasLapsed = await waitFor({ ...wait, signal, clock }, async () => {
     rounds = (await readLog()).match(/^[01]{3}$/gm) ?? [];
-    return rounds.slice(-2).filter(holds).length === 2
+    return rounds.slice(-needed).filter(holds).length === needed
       ? { done: true, value: rounds.some(leaks) }
       : { done: false, seen: rounds.at(-1) ?? 'nothing' };
   }).catch((error: unknown) => {
     if (!(error instanceof DeadlineError)) throw error;
-    const last = rounds.slice(-2);
+    const last = rounds.slice(-needed);
     if (last.some(leaks))
       throw unconfinable(
         'the cluster let a connection through that a trial NetworkPolicy forbids, so it enforces none, or another policy allows more',
       );
     throw unconfinable(
-      last.at(-1) === '100'
-        ? 'a trial NetworkPolicy cut our pod off from the API server, which your pods may need; the run finds all its addresses only if it may list endpointslices in namespace default'
+      needsApi && last.includes('100')
+        ? 'a trial NetworkPolicy cut our pod off from the API server, which your pods may need; the network plugin must match that server by its address, and the run finds all its addresses only if it may list endpointslices in namespace default'
         : 'two of our pods made no connection that a trial NetworkPolicy allows, so the trial proves nothing',
     );
   });
