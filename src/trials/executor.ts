@@ -12,7 +12,7 @@ import { takesCore } from './jobs/capacity.ts';
 import { type Repeated, runAgainAlone } from './jobs/run-again.ts';
 import type { Runner, Task } from './jobs/runner.ts';
 import { type Deployment, type Judgement, type Planned, planned, type Wanted } from './planner.ts';
-import type { StoredRuns } from './stored-runs.ts';
+import { installDigest, type StoredRuns } from './stored-runs.ts';
 import type { RunHead, Trial } from './trial.ts';
 
 export interface Workplace {
@@ -55,7 +55,8 @@ interface Ended {
   readonly name: string;
   reportDir: string;
   outcome: Repeated | { readonly error: unknown };
-  knowsFreshInstall: boolean;
+  /** The digest of the fresh install that its report compares with. */
+  comparedWith: string | null;
   /** A stall has left it undecided, and it has not run again yet. */
   readonly isOpen: boolean;
   servers?: readonly ServerSettings[];
@@ -87,11 +88,13 @@ export function openExecutor(place: Workplace): Executor {
     return { name, reportDir, report, failure, reported, servers: one.servers };
   }
 
-  /** Lets an upgrade that began before the fresh install had ended know that install. */
-  async function compare(one: Ended, { freshInstall, invocation }: Task): Promise<void> {
+  /** An upgrade may have begun before the run of the fresh install that counts had ended. */
+  async function compare(one: Ended, task: Task): Promise<void> {
+    const { freshInstall, invocation } = task;
     const { outcome, reportDir } = one;
-    if (!freshInstall || one.knowsFreshInstall || 'error' in outcome) return;
-    one.knowsFreshInstall = true;
+    const digest = installDigest(task);
+    if (!freshInstall || one.comparedWith === digest || 'error' in outcome) return;
+    one.comparedWith = digest;
     if (outcome.failure !== null || outcome.report.verdict === 'error') return;
     const report = await addFreshInstall(reportDir, outcome.report, { freshInstall, invocation });
     one.outcome = { ...outcome, report };
@@ -125,8 +128,8 @@ export function openExecutor(place: Workplace): Executor {
         if (signal.aborted) return;
         if (stop.signal.aborted) return head.isMain ? undefined : discardRun(reportDir);
         const isOpen = !isSecond && !('error' in outcome) && needsSecondRun(outcome);
-        const knowsFreshInstall = task.freshInstall !== undefined;
-        ended.set(key, { name: head.name, reportDir, outcome, isOpen, knowsFreshInstall });
+        const comparedWith = installDigest(task);
+        ended.set(key, { name: head.name, reportDir, outcome, isOpen, comparedWith });
         if (!isOpen && !('error' in outcome)) say(`${task.title}: ${outcome.report.verdict}`);
       });
     running.set(key, { ...wish, stop, done });

@@ -6,6 +6,7 @@ import { canonicalJson } from '../model/json-value.ts';
 import { confinedPath } from '../platform/confined-path.ts';
 import { sha256OfFile } from '../platform/files.ts';
 import { marker, ownFiles, writeOwnFile } from '../platform/own-files.ts';
+import { sha256OfValue } from '../stored/evidence-files.ts';
 import { openReportFolder } from '../stored/report-folder.ts';
 import { readStoredReport } from '../stored/stored-reports.ts';
 import { receivedError, type SentError, sentError } from './jobs/messages.ts';
@@ -20,7 +21,7 @@ interface RunRecord {
   /** The attempt of the pipeline. */
   readonly attempt: number;
   readonly isDecided: boolean;
-  readonly knowsFreshInstall: boolean;
+  readonly comparedWith: string | null;
   /** What ended the run early, or kept it from beginning. */
   readonly error: SentError | null;
   /** The digest of each file, by its path. A run that never began has none. */
@@ -34,7 +35,7 @@ export interface StoredRuns {
   readonly count: number;
   has(task: Task): boolean;
   /** Copies the run into the task's folder. */
-  restore(task: Task): { outcome: TaskResult | Unmade; knowsFreshInstall: boolean };
+  restore(task: Task): { outcome: TaskResult | Unmade; comparedWith: string | null };
   /**
    * An error of this runner gets no record, so a later job makes that run again.
    * @throws such an error, if it left no report
@@ -50,6 +51,11 @@ export interface Store {
   identify(task: Task): unknown;
 }
 
+/** Tells apart the fresh installs with which an upgrade may be compared. */
+export function installDigest({ freshInstall }: Task): string | null {
+  return freshInstall ? sha256OfValue(freshInstall) : null;
+}
+
 export function openStoredRuns({ folder, attempt, identify }: Store): StoredRuns {
   const paths = folder === null ? [] : globSync(`**/${recordFile}`, { cwd: folder }).sort();
   const usable = paths
@@ -63,15 +69,15 @@ export function openStoredRuns({ folder, attempt, identify }: Store): StoredRuns
     restore(task) {
       const run = find(task);
       if (!run) throw new Error(`${task.name} is not stored`);
-      const { from, files, knowsFreshInstall } = run;
+      const { from, files, comparedWith } = run;
       const failure = run.error && receivedError(run.error);
-      if (!('report.json' in files)) return { outcome: { error: failure }, knowsFreshInstall };
+      if (!('report.json' in files)) return { outcome: { error: failure }, comparedWith };
       const to = openReportFolder(task.plan.reportDir);
       to.useReserve();
       for (const name of Object.keys(files)) to.write(name, readFileSync(join(from, name)));
       const report = readStoredReport(to.path);
       const outcome = { report, failure, reported: [], oneOffMs: 0, wasBesideOthers: false };
-      return { outcome, knowsFreshInstall };
+      return { outcome, comparedWith };
     },
     record(task, ended) {
       const { reportDir } = task.plan;
@@ -88,7 +94,7 @@ export function openStoredRuns({ folder, attempt, identify }: Store): StoredRuns
         deployment: identify(task),
         attempt,
         isDecided: error === null && report?.verdict !== 'inconclusive' && !isOpen,
-        knowsFreshInstall: task.freshInstall !== undefined,
+        comparedWith: installDigest(task),
         error: error === null ? null : sentError(error),
         files: Object.fromEntries(names.map((name) => [name, sha256OfFile(join(reportDir, name))])),
       };

@@ -17,7 +17,7 @@ import { judgeCommand } from '../evidence/brief-facts.ts';
 import type { RunOptions } from '../run-options.ts';
 import { resultFiles } from './publish.ts';
 
-/** Rewrites the folder as if the run had known the fresh install from its start. */
+/** Rewrites the folder as if the run had known this fresh install, and no other, from its start. */
 export async function addFreshInstall(
   reportDir: string,
   before: Report,
@@ -27,9 +27,11 @@ export async function addFreshInstall(
   }: Pick<RunOptions, 'invocation'> & { freshInstall: FreshInstallEvent },
 ): Promise<Report> {
   const folder = reopenReportFolder(reportDir);
-  const line = `${JSON.stringify({ atUs: 0, ...shownIn(freshInstall) })}\n`;
-  const events = readFileSync(join(reportDir, 'events.ndjson'));
-  folder.write('events.ndjson', Buffer.concat([Buffer.from(line), events]));
+  const line = JSON.stringify({ atUs: 0, ...shownIn(freshInstall) });
+  const others = readFileSync(join(reportDir, 'events.ndjson'), 'utf8')
+    .split('\n')
+    .filter((one) => !one.includes(`"kind":"${freshInstall.kind}"`));
+  folder.write('events.ndjson', [line, ...others].join('\n'));
   const evidence = joinEvidence(readEvidence(reportDir, before));
   const evaluation = judge(evidence);
   const built = buildReport({

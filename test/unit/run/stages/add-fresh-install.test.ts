@@ -38,7 +38,12 @@ test.each([
   expect(judgeStored(root.path).verdict).toBe('pass');
 
   const freshInstall = { kind: 'fresh-install', servers: servers('20'), routes: [] };
-  const compared = await addFreshInstall(root.path, report, { freshInstall });
+  const earlier = { freshInstall: { ...freshInstall, servers: [] } };
+  const uncompared = await addFreshInstall(root.path, report, earlier);
+  const compared = await addFreshInstall(root.path, uncompared, { freshInstall });
+  expect(
+    readFileSync(join(root.path, 'events.ndjson'), 'utf8').match(/fresh-install/g),
+  ).toHaveLength(1);
   expect(compared.verdict, compared.reasons.join()).toBe(verdict);
   expect(compared.checks).toContainEqual(
     expect.objectContaining({ id: 'settings-applied', verdict }),
