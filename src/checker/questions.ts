@@ -5,7 +5,7 @@ import type { RunEvent } from '../model/event.ts';
 import { masteredShard } from '../model/fault.ts';
 import { areTogether } from '../model/fault-step.ts';
 import { isFailure } from '../model/verdict/finding.ts';
-import { eligibleFinding } from './availability/eligible.ts';
+import { lacksElection } from './availability/eligible.ts';
 import { masterReturn } from './availability/master-return.ts';
 import { takeovers } from './availability/takeovers.ts';
 import { isHandoverOf, momentsOf } from './availability/timeline.ts';
@@ -18,7 +18,7 @@ import { baselineShortfall, observationShortfall } from './guards/shortfall.ts';
 import { type History, historyOf } from './history.ts';
 import { indexEvidence } from './index-evidence.ts';
 import { phaseUs } from './phases.ts';
-import { type Evidence, type IndexedFault, type RunIndex, worldAt } from './run-index.ts';
+import { type Evidence, type RunIndex, worldAt } from './run-index.ts';
 import { convergenceFindings, recoveryOf } from './structure/convergence.ts';
 import { hasMissedDeadline } from './structure/missed-deadline.ts';
 import { hasFailedFault, mayBeUndecided, undecidedFaults } from './undecided.ts';
@@ -36,7 +36,7 @@ const questions = {
   stallReplacedMaster,
   wasHandedOver,
   hasMissedReturn,
-  lacksElection,
+  lacksElection: (soFar: EvidenceSoFar) => lacksElection(indexSoFar(soFar)),
   destroyedKeys,
   hasMissedDeadline: (soFar: EvidenceSoFar) => hasMissedDeadline(indexSoFar(soFar)),
   baselineShortfall: (soFar: EvidenceSoFar) => baselineShortfall(indexSoFar(soFar)),
@@ -118,20 +118,6 @@ function hasMissedReturn(soFar: EvidenceSoFar, id: string): boolean {
       fault &&
       masterReturn(run, fault, target, momentsOf(run, fault, [], target))?.aim === 'missed',
   );
-}
-
-/** Whether an election is due that the settings allow, and that no fault has shown or forced. */
-function lacksElection(soFar: EvidenceSoFar): boolean {
-  const run = indexSoFar(soFar);
-  const has = (kind: RunEvent['kind']) => run.events.some((event) => event.kind === kind);
-  if (!has('election-due') || has('election-forced')) return false;
-  const hasElected = (fault: IndexedFault) =>
-    fault.targets.some((target) => {
-      // A hook's failover needs no agreement that the master is down, and may end after its exit.
-      const { failedUs, promotedUs } = momentsOf(run, fault, [], target);
-      return failedUs !== null && promotedUs !== null && failedUs <= promotedUs;
-    });
-  return !run.faults.some(hasElected) && eligibleFinding(run)?.verdict !== 'fail';
 }
 
 /** Those of the keys of which a fault destroyed every copy. */

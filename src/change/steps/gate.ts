@@ -27,7 +27,7 @@ export function isBlocking(verdict: Verdict, { failOnInconclusive }: ChangeConte
 const subjects = {
   'fresh-install': 'a fresh install',
   upgrade: 'the upgrade from the base',
-  'hidden-step': 'a fault behind an old failure',
+  'hidden-step': 'a fault behind a failure',
   'hard-start': 'a hard start',
 };
 const outcomes = {

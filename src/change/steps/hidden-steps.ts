@@ -1,8 +1,15 @@
-/** Gives each step of the plan that an old failure hides a deployment of its own. */
+/** Gives each step of the plan that a failure hides a deployment of its own. */
 
+import { lacksElection } from '../../checker/availability/eligible.ts';
+import { indexEvidence } from '../../checker/index-evidence.ts';
+import { hasDefaultCount, mayForceElection } from '../../model/default-faults.ts';
+import type { FaultStep } from '../../model/fault-step.ts';
+import type { Plan } from '../../model/plan.ts';
+import { readEvidence } from '../../stored/stored-evidence.ts';
+import { expandFaults, listFacts } from '../../topology/fault-list.ts';
 import { failuresIn, gapsIn, stepName, stepNames, stepsOfList } from '../../trials/failures.ts';
 import { firstAnswer } from '../../trials/planner.ts';
-import { hasStarted, type Trial } from '../../trials/trial.ts';
+import { hasStarted, oncePerRun, type Trial } from '../../trials/trial.ts';
 import type { Block, RunningContext } from '../context.ts';
 import { type ExperimentContext, tentative } from './experiment.ts';
 import { runsWith } from './listed-runs.ts';
@@ -19,15 +26,37 @@ function hiddenSteps({ report }: Trial, baseFailsAt: number): readonly string[] 
   );
 }
 
+const listFactsOf = oncePerRun(({ report, reportDir }) => {
+  const run = indexEvidence(readEvidence(reportDir, report));
+  return { ...listFacts(run.topology, run.events), forcesElection: lacksElection(run) };
+});
+
+/** A run adds some default faults as it goes, so a failure keeps them out of its list and of its repeats. */
+function stepsNeverAdded(fresh: Trial, plan: Plan, baseFailsAt: number): readonly FaultStep[] {
+  const { report } = fresh;
+  const isRepeat = !hasDefaultCount(report.plan.faults);
+  // Behind an old failure, each check of that set-up would need one more deployment.
+  const mayLack = report.verdict === 'pass' ? isRepeat : baseFailsAt === Infinity;
+  if (!mayLack || !hasDefaultCount(plan.faults) || report.faults.length === 0) return [];
+  const facts = listFactsOf(fresh);
+  const least = expandFaults(plan, { topology: facts.topology, mayForget: false });
+  const met = [least, report.faultList].flatMap(stepNames);
+  const forcesElection = facts.forcesElection && mayForceElection(plan);
+  const { steps } = expandFaults(plan, { ...facts, forcesElection });
+  return steps.filter((step) => !met.includes(stepName(step)));
+}
+
 export async function hiddenStepsStep(
   context: ExperimentContext,
   fresh: Trial,
   hasControl: boolean,
 ): Promise<Block | null> {
   const { state, change } = context;
-  const hidden = hiddenSteps(fresh, state.baseFailsAt);
+  const added = stepsNeverAdded(fresh, context.plan, state.baseFailsAt);
+  const hidden = [...hiddenSteps(fresh, state.baseFailsAt), ...added.map(stepName)];
   if (hidden.length === 0) return null;
-  const { steps, minutes } = fresh.report.faultList;
+  const { faultList } = fresh.report;
+  const [steps, { minutes }] = [[...faultList.steps, ...added], faultList];
   const bothStart = hasStarted(fresh) && state.baseFailsAt > 0;
   // Faults that overlap, or fill a time, are one test.
   const isApart = minutes === null && !steps.some(({ overlap }) => overlap);

@@ -2,7 +2,8 @@ import { shortened } from '../../model/verdict/evidence-lines.ts';
 import type { Finding } from '../../model/verdict/finding.ts';
 import { barredMasters, type Candidates, promotionCandidates } from '../../redis/promotion-bars.ts';
 import { answersIn, type WorldState } from '../../topology/state.ts';
-import { ofKind, type RunIndex, worldAt } from '../run-index.ts';
+import { type IndexedFault, ofKind, type RunIndex, worldAt } from '../run-index.ts';
+import { momentsOf } from './timeline.ts';
 import { votesLackingWithout } from './votes.ts';
 
 /**
@@ -38,11 +39,26 @@ export function eligibleFinding(run: RunIndex): Finding | null {
   };
 }
 
+/** Whether an election is due that the settings allow, and that no fault has shown or forced. */
+export function lacksElection(run: RunIndex): boolean {
+  const [due, forced] = [ofKind(run.events, 'election-due'), ofKind(run.events, 'election-forced')];
+  if (due.length === 0 || forced.length > 0) return false;
+  const hasElected = (fault: IndexedFault) =>
+    fault.targets.some((target) => {
+      // A hook's failover needs no agreement that the master is down, and may end after its exit.
+      const { failedUs, promotedUs } = momentsOf(run, fault, [], target);
+      return failedUs !== null && promotedUs !== null && failedUs <= promotedUs;
+    });
+  return !run.faults.some(hasElected) && eligibleFinding(run)?.verdict !== 'fail';
+}
+
 /** Sentinels in the master's pod go with it, and the others must still be enough for an election. */
 function lackingVotes(
   { topology }: RunIndex,
   world: WorldState,
 ): Pick<Finding, 'observed' | 'symptoms'> | undefined {
+  // A Sentinel that missed one poll may still vote, so the election itself must decide.
+  if (world.sentinels.values().some(({ sentinel }) => !sentinel)) return undefined;
   const shards = topology.shards(world).map(({ name }) => name);
   return topology.owners(world).flatMap(({ pod }) => {
     const text = votesLackingWithout(world, new Set([pod.uid]), shards);

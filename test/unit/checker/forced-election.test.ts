@@ -91,6 +91,19 @@ describe('the settings before the first fault', () => {
     expect(check(evaluation, 'replica-eligible').verdict).toBe('pass');
   });
 
+  test('pass although a Sentinel has missed the last poll', () => {
+    const evidence = due(evidenceOf(storedRun('sentinel')));
+    const at = evidence.events.findIndex(({ kind }) => kind === 'election-due');
+    const before = evidence.events.slice(0, at).filter(({ view }) => view?.sentinel);
+    for (const last of new Map(before.map((one) => [one.view.uid, one])).values()) {
+      const view = { ...last.view, status: 'unreachable', sentinel: undefined };
+      const silent = { ...last, view, atUs: evidence.events[at].atUs - 1 };
+      const events = evidence.events.toSpliced(at, 0, silent);
+      expect(check(evaluate({ ...evidence, events }), 'replica-eligible').verdict).toBe('pass');
+    }
+    expect(before).not.toEqual([]);
+  });
+
   test('fail where no replica may take over, whatever the fault showed', () => {
     const view = (_pod, _ms, server) =>
       nodes(server, (node) => ({ ...node, flags: [...node.flags, 'nofailover'] }));
