@@ -57,6 +57,8 @@ export class ChangeState {
   /** From the first run that injected a fault into the base. */
   factsOfBase: FailoverFacts | null = null;
   failover?: FailoverComparison;
+  /** The repeats have neither confirmed nor contradicted a regression. */
+  hasOpenRegression = false;
   /** The rank of the step that no run of the base got past. */
   baseFailsAt = Infinity;
   losesOldWrites = false;

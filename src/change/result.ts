@@ -122,8 +122,6 @@ export interface Regression {
   readonly message: string;
   /** Whether noise cannot explain it. */
   readonly isSure: boolean;
-  /** Timing can decide it, so it counts only as often repeated as a failed check. */
-  readonly needsRepeats?: true;
   /** The changed line that most likely causes it. */
   readonly place?: Place;
 }

@@ -2,13 +2,14 @@
 
 import { reportedPersistence } from '../model/directives.ts';
 import type { ServerProfileEvent } from '../model/event/profile.ts';
+import type { ServerSettings } from '../model/event/settings.ts';
 import { defaultFault, type FaultTarget, upgradeFault } from '../model/fault.ts';
 import { firstAttemptOf } from '../model/fault-step.ts';
 import type { Report } from '../model/report.ts';
 import { failoverRuleIds, type SettingFinding } from '../model/setting-rules.ts';
 import { violationText } from '../topology/violation-text/violation-text.ts';
 import { outageMs } from './availability/failover-trials.ts';
-import { podUsedUpGrace, usedUpGrace } from './availability/graceful-stop.ts';
+import { killedExitCode, podUsedUpGrace, usedUpGrace } from './availability/graceful-stop.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from './run-index.ts';
 import { recoveryOf } from './structure/convergence.ts';
 import { hidesState } from './structure/judgement.ts';
@@ -19,7 +20,8 @@ export interface Stop {
   readonly isHandover: boolean | null;
   /** What ran to the end of the grace period; null if the pod had none to speak of. */
   readonly overGrace: readonly string[] | null;
-  readonly hasFailedHook: boolean;
+  /** Null if a hook ended in a way that is not known. */
+  readonly hasFailedHook: boolean | null;
 }
 
 export interface FailoverFacts {
@@ -34,6 +36,8 @@ export interface FailoverFacts {
   readonly masters: readonly ServerProfileEvent['settings'][];
   /** Whether any server is a replica. */
   readonly hasReplicas: boolean;
+  /** The workloads that had replicas and no master before the first fault. */
+  readonly replicaWorkloads: ReadonlySet<string>;
   /** Null if no server reported its settings. */
   readonly brokenRules: readonly SettingFinding[] | null;
   /** The rules that cannot apply, because the set-up lacks Sentinels or replicas. */
@@ -61,15 +65,16 @@ export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts 
       isHandover:
         record.name === defaultFault && run.timing.promotion ? record.handover === true : null,
       overGrace: overGrace(run, fault, record.target),
-      hasFailedHook: ofKind(run.events, 'hook-failed').some(
-        ({ faultId, pod }) => faultId === fault.id && pod === record.target.pod,
-      ),
+      hasFailedHook: hasFailedHook(run, fault, record.target),
     }),
   );
   const timed = deletions.findLast(({ fault }) => fault.held) ?? deletions.at(-1);
   const { promotion, silenceMs } = run.timing;
   const profiles = ofKind(run.events, 'server-profile');
   const broken = ofKind(run.events, 'setting-finding').map(({ finding }) => finding);
+  const servers = ofKind(run.events, 'server-settings')[0]?.servers ?? [];
+  const workloadsOf = (role: ServerSettings['role']) =>
+    new Set(servers.flatMap((one) => (one.role === role ? one.workload : [])));
   const aims = faults.flatMap((record) => record.return?.aim ?? []);
   return {
     stops,
@@ -81,6 +86,7 @@ export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts 
       faultId === profiles[0]?.faultId && stage === 'before' && master ? settings : [],
     ),
     hasReplicas: profiles.some(({ master }) => !master),
+    replicaWorkloads: workloadsOf('replica').difference(workloadsOf('master')),
     keepsData: profiles.some(
       ({ faultId, master, container, settings }) =>
         faultId === profiles[0]?.faultId &&
@@ -99,6 +105,15 @@ export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts 
     symptoms: new Map(run.faults.map((one) => [firstAttemptOf(one.id), lastingSymptoms(run, one)])),
     hasMissedReturn: aims.includes('missed'),
   };
+}
+
+/** A hook that shuts its server down is killed with its container, which a kubelet reports as a failure. */
+function hasFailedHook(run: RunIndex, fault: IndexedFault, target: FaultTarget): boolean | null {
+  const ends = ofKind(run.events, 'hook-failed')
+    .filter(({ faultId, pod }) => faultId === fault.id && pod === target.pod)
+    .map(({ lines }) => lines[0])
+    .filter((line) => !line?.startsWith(`exited with ${killedExitCode}`));
+  return ends.length > 0 && ends.every((line) => line === undefined) ? null : ends.length > 0;
 }
 
 /** A sidecar that keeps the old pod from going delays its replacement too. */

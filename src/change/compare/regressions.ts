@@ -86,7 +86,6 @@ export function hookFails(...[base, head, differences]: Sides): readonly Regress
   return hookFailures(base, head, differences).map((one) => ({
     ...one,
     isSure: one.isSure && !hasHandover,
-    needsRepeats: true,
   }));
 }
 
@@ -128,28 +127,33 @@ const restartMs = 2000;
 /** Only the probes that both sides have count, because adding one must not block. */
 export function laterReadiness(...[base, head, differences]: Sides): readonly Regression[] {
   if (base.facts.elects || head.facts.elects) return [];
-  const before = awaitedContainers(base.source);
-  const pairs = [...awaitedContainers(head.source)].flatMap(([key, now]) => {
+  const before = awaitedContainers(base);
+  const pairs = [...awaitedContainers(head)].flatMap(([key, now]) => {
     const old = before.get(key);
-    return old ? [[readyAfterMs(old, now), readyAfterMs(now, old)] as const] : [];
+    return old ? [[old, now] as const] : [];
   });
-  const [oldMs = 0, nowMs = 0] = [0, 1].map(
-    (side) => restartMs + Math.max(0, ...pairs.map((pair) => pair[side] ?? 0)),
-  );
+  const predictedMs = (isQuick: boolean): readonly [number, number] => [
+    restartMs + Math.max(0, ...pairs.map(([old, now]) => readyAfterMs(old, now, isQuick))),
+    restartMs + Math.max(0, ...pairs.map(([old, now]) => readyAfterMs(now, old, isQuick))),
+  ];
+  const [oldMs, nowMs] = predictedMs(false);
   if (!isLongerOutage(base, oldMs, nowMs)) return [];
+  const isSure = isLongerOutage(base, ...predictedMs(true));
   const { place } = differences.find(({ field }) => /(readiness|startup)Probe/.test(field)) ?? {};
-  const message = `the predicted outage for a restart of the master grows from ${formatMs(oldMs)} to ${formatMs(nowMs)}, because clients wait for its probes`;
-  return [{ kind: 'outage-longer', message, isSure: true, ...(place && { place }) }];
+  const message = `the predicted outage for a restart of the master grows from ${formatMs(oldMs)} to ${formatMs(nowMs)}, because clients wait for its probes${isSure ? '' : ', unless it passes the first one'}`;
+  return [{ kind: 'outage-longer', message, isSure, ...(place && { place }) }];
 }
 
-/** The containers of the servers' pods, unless every Service leads to a pod that is not ready. */
-function awaitedContainers({ objects }: FailoverSide['source']): ReadonlyMap<string, JsonMap> {
+/** The containers of the masters' pods, unless every Service leads to a pod that is not ready. */
+function awaitedContainers({ source, facts }: FailoverSide): ReadonlyMap<string, JsonMap> {
+  const { objects } = source;
   const waiting = objects.filter(
     ({ kind, spec }) => kind === 'Service' && asMap(spec).publishNotReadyAddresses !== true,
   );
   const workloads = serversOf(objects)
     .filter((server) => server.kind === 'data')
     .map(({ workload }) => workload)
+    .filter(({ metadata }) => !facts.replicaWorkloads.has(metadata.name))
     .filter((workload) => waiting.some((service) => selects(service, workload)));
   return new Map(
     workloads.flatMap((workload) =>
@@ -160,12 +164,16 @@ function awaitedContainers({ objects }: FailoverSide['source']): ReadonlyMap<str
   );
 }
 
-/** On average, a probe first meets a ready server half a period after its delay. */
-function readyAfterMs(container: JsonMap, other: JsonMap): number {
+/**
+ * On average, a probe first meets a ready server half a period after its delay.
+ * @param isQuick whether the server passes the readiness probe that a kubelet makes at a start without a delay
+ */
+function readyAfterMs(container: JsonMap, other: JsonMap, isQuick: boolean): number {
   const seconds = ['startupProbe', 'readinessProbe'].map((name) => {
     if (!container[name] || !other[name]) return 0;
     const { initialDelaySeconds, periodSeconds, successThreshold } = asMap(container[name]);
-    const periods = (Number(successThreshold) || 1) - 0.5;
+    const isAtOnce = isQuick && name === 'readinessProbe' && !Number(initialDelaySeconds);
+    const periods = (Number(successThreshold) || 1) - (isAtOnce ? 1 : 0.5);
     return (Number(initialDelaySeconds) || 0) + periods * (Number(periodSeconds) || 10);
   });
   return 1000 * Math.max(...seconds);

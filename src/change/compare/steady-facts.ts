@@ -35,7 +35,7 @@ export const steadyFacts: readonly Row[] = [
   compared(graceUsedUp, 'prestop-hook-over-grace', 'sigterm-without-effect'),
   compared(hookFails, 'prestop-hook-failed'),
   compared(slowerDetection, 'timers', 'slow-failure-detection'),
-  compared(laterReadiness, 'elects', 'readiness-delays-clients'),
+  compared(laterReadiness, 'elects', 'replicaWorkloads', 'readiness-delays-clients'),
   compared(largerLoss, 'masters', 'hasReplicas', 'crash-loses-data'),
   compared(newlyBrokenRules, 'brokenRules', 'idleRules', 'keepsData', 'masterauth-missing',
     'quorum-needs-every-sentinel', 'persistence-off', 'data-not-persistent', 'no-write-fence',

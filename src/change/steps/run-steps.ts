@@ -17,6 +17,7 @@ import type { Block, RunningContext } from '../context.ts';
 import type { Difference } from '../result.ts';
 import { type ExperimentContext, tentative } from './experiment.ts';
 import { failoverStep } from './failover-step.ts';
+import { blockAfter, isBlocking } from './gate.ts';
 import { type HardStarts, hardStartsStep } from './hard-starts-step.ts';
 import { hiddenStepsStep } from './hidden-steps.ts';
 import { installStep } from './install-step.ts';
@@ -112,6 +113,7 @@ export async function runSteps(given: StepContext): Promise<Block | null> {
     steady,
     testHiddenSteps,
     testHardStarts,
+    gateOpenRegression,
   ];
   const block = await firstAnswer(steps, context, tentative);
   if (!block && change.base && state.fresh && !state.failover && !isSameRedis(context)) {
@@ -129,6 +131,13 @@ async function steadyBlock(context: StepContext): Promise<Block | null> {
   const ofLint =
     state.fresh?.report.verdict === 'fail' && (await gateUnrefutedErrors(linted, compared));
   return ofLint || failoverStep(compared, linted, differences, hasControl(context));
+}
+
+async function gateOpenRegression(context: StepContext): Promise<Block | null> {
+  if (!context.state.hasOpenRegression) return null;
+  context.state.judged('inconclusive');
+  const reason = 'the runs that should tell whether the failover is worse are inconclusive';
+  return isBlocking('inconclusive', context) ? blockAfter('inconclusive', reason) : null;
 }
 
 async function testFreshInstall(context: StepContext): Promise<Block | null> {

@@ -10,7 +10,7 @@ import { momentsOf } from './timeline.ts';
 const graceSlackMs = 1000;
 /** After a hook that outlasts the grace period, the kill comes 2 s later. Otherwise it comes at once. */
 const lateKillMs = 1500;
-const killedExitCode = 137;
+export const killedExitCode = 137;
 
 export interface UsedUpGrace {
   /** `POD/CONTAINER`. */

@@ -303,9 +303,16 @@ describe('a worse failover', () => {
     const stop = (hasFailedHook) => ({ isHandover: null, overGrace: [], hasFailedHook });
     async function withHook(ofRuns) {
       edit(/( +)volumeMounts:/, '$1lifecycle: {preStop: {exec: {command: [/handover]}}}\n$&');
-      const facts = { timers: null, brokenRules: null, masters: [], symptoms: new Map() };
+      const facts = {
+        timers: null,
+        brokenRules: null,
+        masters: [],
+        symptoms: new Map(),
+        replicaWorkloads: new Set(),
+      };
       const spy = vi.spyOn(failover, 'failoverFacts').mockImplementation((_, { plan }) => {
         const name = basename(plan.reportDir);
+        if (ofRuns[name] === 'undecided') return { ...facts, stops: [] };
         return { ...facts, stops: [stop(ofRuns[name] ?? ['report', 'hook'].includes(name))] };
       });
       onTestFinished(() => spy.mockRestore());
@@ -321,9 +328,39 @@ describe('a worse failover', () => {
       ]);
     });
 
-    test.each([{ hook: false }, { 'base-hook-2': true }])('does not with %j', async (ofRuns) => {
+    test.each([
+      { hook: false },
+      { 'base-hook-2': true },
+      { 'base-hook': 'undecided', 'base-hook-2': true },
+    ])('does not with %j', async (ofRuns) => {
       expect((await withHook(ofRuns)).blocks).toBe(false);
     });
+
+    test('is inconclusive if a repeat shows nothing', async () => {
+      const result = await withHook({ hook: 'undecided' });
+      expect(result).toMatchObject({ blocks: true, verdict: 'inconclusive' });
+    });
+  });
+
+  test.each([
+    [{}, true, ['base-symptom', 'base-symptom-2', 'symptom']],
+    [{ symptom: ['ghost'] }, false, ['base-symptom', 'base-symptom-2', 'symptom']],
+    [{ 'base-symptom': ['ghost', 'loop'] }, false, ['base-symptom']],
+  ])('by a further symptom, with the repeats %j, blocks: %s', async (ofRuns, blocks, names) => {
+    const facts = { timers: null, brokenRules: null, masters: [], stops: [], elects: true };
+    const spy = vi.spyOn(failover, 'failoverFacts').mockImplementation((_, { plan }) => {
+      const name = basename(plan.reportDir);
+      const kinds =
+        ofRuns[name] ?? (/^(report|symptom)$/.test(name) ? ['ghost', 'loop'] : ['ghost']);
+      return { ...facts, symptoms: new Map([['f1', new Map(kinds.map((one) => [one, one]))]]) };
+    });
+    onTestFinished(() => spy.mockRestore());
+    const { plans, ...result } = await check({});
+    const made = plans.map(({ reportDir }) => basename(reportDir));
+    expect([result.blocks, made.filter((name) => name.includes('symptom'))]).toEqual([
+      blocks,
+      names,
+    ]);
   });
 
   test('in the base is a cure', async () => {
@@ -407,6 +444,17 @@ describe('a fresh install that fails', () => {
       'fresh-install': [outcome({ id: 'promotion' }, outage)],
     });
     expect(waysThrough.map(({ text }) => text)).toEqual([expect.stringMatching(/^Fix the change/)]);
+  });
+
+  const whole = { ...outcome(), faults: [faultOf({}), faultOf({ id: 'f2' })] };
+  test.each([
+    ['blackhole', { kind: 'election-due' }, whole],
+    ['blackhole', { kind: 'election-due' }, outcome()],
+    ['sentinel-delete', { kind: 'sentinel-pods', pods: ['sentinel-0'] }, whole],
+  ])('only once still meets the %s that it never added (%#)', async (fault, event, repeat) => {
+    const events = { 'fresh-install': [event] };
+    const { plans } = await check({ 'fresh-install': [outcome(old), repeat] }, { events });
+    expect(plans.at(-1).faults.steps.map((step) => step.fault)).toEqual([fault]);
   });
 
   test('only once is not shown to be the change', async () => {
@@ -672,6 +720,27 @@ describe('several jobs', () => {
       ]);
     },
   );
+
+  test.each([1, 4])('(%d) compare it with the fresh install that counts', async (jobs) => {
+    const servers = [{ pod: 'old-0', workload: 'old', role: 'master', settings: {} }];
+    const events = { 'fresh-install': [] };
+    const onRun = (name) => {
+      if (name === 'fresh-install-2')
+        events['fresh-install'] = [{ kind: 'server-settings', stage: 'installed', servers }];
+    };
+    const early = outcome({ id: 'load-sufficient', verdict: 'inconclusive', faultId: undefined });
+    const outcomes = {
+      'fresh-install': [{ ...early, faults: [] }, outcome()],
+      upgrade: [{ ...inRollout(), whenCompared: inRollout(unapplied) }],
+    };
+    comparison.addFreshInstall.mockImplementation(async (_, report, { freshInstall }) => ({
+      ...report,
+      ...(freshInstall.servers.length > 0 && report.whenCompared),
+    }));
+    const order = (names) => Math.max(0, names.indexOf('upgrade'));
+    const result = await check(outcomes, { jobs, order, events, onRun });
+    expect(result).toMatchObject({ blocks: true, upgradeVerdict: 'fail' });
+  });
 
   test('make a stalled upgrade again, alone', async () => {
     const stalled = outcome({

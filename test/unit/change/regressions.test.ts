@@ -44,6 +44,7 @@ function side({ parts = hook('true'), assert = {}, ...facts } = {}) {
       elects: true,
       masters: [],
       hasReplicas: false,
+      replicaWorkloads: new Set(),
       symptoms: new Map(),
       hasMissedReturn: false,
       ...facts,
@@ -81,7 +82,9 @@ describe('of a server that nothing replaces', () => {
   // biome-ignore format: one case in each line
   test.each([
     ['a longer delay', lone(quick), late, ['outage-longer']],
-    ['a much longer period', lone(quick), lone({ periodSeconds: 30 }), ['outage-longer']],
+    ['a much longer period', lone(quick), lone({ ...quick, periodSeconds: 30 }), ['outage-longer']],
+    ['a longer period without a delay', lone({ periodSeconds: 10 }), lone({ periodSeconds: 30 }), ['outage-longer?']],
+    ["a longer delay of the replicas' workload", lone(quick), { ...late, replicaWorkloads: new Set([server.metadata.name]) }, []],
     ['a longer startup probe', lone(quick, { startupProbe: { ...startupProbe, ...quick } }), lone(quick, { startupProbe }), ['outage-longer']],
     ['small tuning', lone(quick), lone({ initialDelaySeconds: 3, periodSeconds: 5 }), []],
     ['a new readiness probe', lone(null), late, []],
@@ -215,6 +218,32 @@ test('the facts of a recorded run have its stops, its timers and what lasted', (
   expect([healthy.keepsData, recorded('control-power-loss').keepsData]).toEqual([false, true]);
   expect(kindsOf(healthy)).toEqual([]);
   expect(kindsOf(recorded('sentinel-ghosts'))).not.toEqual([]);
+});
+
+test.each([
+  [['exited with 1: refused'], true],
+  [['exited with 137:'], false],
+  [[], null],
+])('a hook that ends with %j has failed: %s', (lines, hasFailedHook) => {
+  const stored = knownBadRun('control-sentinels');
+  const evidence = evidenceOf(stored);
+  const [{ id: faultId, target }] = stored.report.faults;
+  const { atUs } = evidence.events.at(-1);
+  const failed = { kind: 'hook-failed', atUs, faultId, pod: target.pod, container: null, lines };
+  const run = indexEvidence({ ...evidence, events: [...evidence.events, failed] });
+  expect(failoverFacts(run, stored.report).stops).toMatchObject([{ hasFailedHook }]);
+});
+
+test("only a workload without a master is the replicas'", () => {
+  const stored = knownBadRun('control-sentinels');
+  const evidence = evidenceOf(stored);
+  const servers = ['kv master', 'kv replica', 'copies replica'].map((text) => {
+    const [workload, role] = text.split(' ');
+    return { workload, role };
+  });
+  const events = [{ kind: 'server-settings', atUs: 0, servers }, ...evidence.events];
+  const facts = failoverFacts(indexEvidence({ ...evidence, events }), stored.report);
+  expect([...facts.replicaWorkloads]).toEqual(['copies']);
 });
 
 test('an inconclusive deletion shows neither a handover nor its lack', () => {
