@@ -829,8 +829,6 @@ export type ChangeResult = {
       readonly message: string;
       /** Whether noise cannot explain it. */
       readonly isSure: boolean;
-      /** Timing can decide it, so it counts only as often repeated as a failed check. */
-      readonly needsRepeats?: true | undefined;
       /** The changed line that most likely causes it. */
       readonly place?: undefined | {
         readonly object: string;
