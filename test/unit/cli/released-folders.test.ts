@@ -38,6 +38,7 @@ describe.each([
   'f47e1052',
   '9fa01e2d',
   '4fc3ec93',
+  'bf689c76',
 ])('a suite folder of %s', (release) => {
   const unpack = () => unpackReleased(`${release}-suite`, at('suite'));
 

@@ -23,7 +23,7 @@ import { releasedFiles, shapeOf, unpackReleased } from './released-fixture.ts';
  * That of 5193963e is one failover of Sentinels, with the route of a left-out client.
  * That of c087de49 is one failover of `sentinel` at `--rate 30`, as is that of 2f699c03, which was
  * repeated. The drill is examples/restore/drill-sentinel.yaml. That of f47e1052 has
- * `--crash --confine --rate 30`, as have those of 9fa01e2d and 4fc3ec93, which are of `sentinel`.
+ * `--crash --confine --rate 30`, as have those of 9fa01e2d, 4fc3ec93 and bf689c76, which are of `sentinel`.
  */
 const releases = [
   ['aa341914', 0],
@@ -40,6 +40,7 @@ const releases = [
   ['f47e1052', 0],
   ['9fa01e2d', 0],
   ['4fc3ec93', 0],
+  ['bf689c76', 0],
 ] as const;
 
 let dir: string;
@@ -102,7 +103,7 @@ describe.each(releases)('a report of %s', (name, exitCode) => {
 });
 
 describe('check', () => {
-  test.each(['2f699c03', '2f699c03-drill', 'f47e1052', '9fa01e2d', '4fc3ec93'])(
+  test.each(['2f699c03', '2f699c03-drill', 'f47e1052', '9fa01e2d', '4fc3ec93', 'bf689c76'])(
     'reads all that %s stored',
     (name) => {
       const folder = unpack(name);
@@ -205,6 +206,7 @@ test.each([
   'f47e1052',
   '9fa01e2d',
   '4fc3ec93',
+  'bf689c76',
 ])('the plan of %s is read', (name) => {
   const { values } = parsePlan(releasedFiles(name)['plan.yaml'] ?? '', 'plan.yaml');
   expect(values.rate).toBe(stored(unpack(name)).plan.load.rate);
