@@ -47,21 +47,21 @@ export async function failoverStep(
     state.notes.push({ level: 'notice', title: 'not compared with the base', text });
   // Lint has blocked, or waived, the removal of a safeguard that it can read.
   const isLinted = linted.result.suppressed.some(({ id }) => id === safeguardRule.id);
-  const repeated = await withRepeats(context, {
-    facts: { base: old, change: now },
-    hasControl,
-    regressionsOf: (facts) => regressionsBetween(change, [facts.base, facts.change], differences),
-    factsOf,
-  });
-  const found = repeated.regressions.filter(
-    ({ kind }) => kind !== 'safeguard-removed' || !isLinted,
-  );
   const { id } = regressionRule;
   const { base, head } = change;
+  const waiver = newWaivers(entriesOf(head), entriesOf(base), [id]).find((one) => one.id === id);
+  const { regressions: found, isOpen } = await withRepeats(context, {
+    facts: { base: old, change: now },
+    mayRepeat: hasControl && !waiver,
+    regressionsOf: (facts) =>
+      regressionsBetween(change, [facts.base, facts.change], differences).filter(
+        ({ kind }) => kind !== 'safeguard-removed' || !isLinted,
+      ),
+    factsOf,
+  });
   // What would be a regression in the other direction is a cure.
   for (const one of regressionsBetween({ base: head, head: base }, [now, old], differences))
     if (one.isSure && !repeats[one.kind]) state.curedFacts.add(one.rule ?? one.kind);
-  const waiver = newWaivers(entriesOf(head), entriesOf(base), [id]).find((one) => one.id === id);
   if (waiver && found.length > 0) {
     const entry = waiver.reason ? `${id} (${waiver.reason})` : id;
     const text = `this change accepts ${entry}: ${found.map(({ message }) => message).join('; ')}`;
@@ -72,7 +72,7 @@ export async function failoverStep(
     blocks: !waiver && (one.isSure || failOn === 'warning'),
     isWaived: waiver !== undefined,
   }));
-  state.hasOpenRegression = repeated.isOpen && !waiver;
+  state.hasOpenRegression = isOpen;
   state.failover = { baseOutageMs: old.outageMs, outageMs: now.outageMs, regressions };
   if (!regressions.some(({ blocks }) => blocks)) return null;
   state.judged('fail');

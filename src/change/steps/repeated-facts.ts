@@ -54,7 +54,8 @@ export const repeats: Partial<Record<Regression['kind'], Repeat>> = {
 
 interface Comparison {
   readonly facts: BothFacts;
-  readonly hasControl: boolean;
+  /** Not without a control, nor where repeats could not change the verdict. */
+  readonly mayRepeat: boolean;
   regressionsOf(facts: BothFacts): readonly Regression[];
   factsOf(trial: Trial): FailoverFacts | null;
 }
@@ -67,11 +68,15 @@ interface Repeated {
 
 export async function withRepeats(context: RunningContext, given: Comparison): Promise<Repeated> {
   const first = given.regressionsOf(given.facts);
+  const isDecided = first.some(({ kind, isSure }) => isSure && !repeats[kind]);
+  const comparison = { ...given, mayRepeat: given.mayRepeat && !isDecided };
   const parts: Repeated[] = [];
   for (const [kind, regressions] of Map.groupBy(first, (one) => one.kind)) {
     const repeat = regressions.some(({ isSure }) => isSure) && repeats[kind];
     parts.push(
-      repeat ? await repeated(context, given, repeat, regressions) : { regressions, isOpen: false },
+      repeat
+        ? await repeated(context, comparison, repeat, regressions)
+        : { regressions, isOpen: false },
     );
   }
   return {
@@ -83,14 +88,14 @@ export async function withRepeats(context: RunningContext, given: Comparison): P
 /** @param first the regressions of one kind that the first runs show */
 async function repeated(
   context: RunningContext,
-  { facts: given, hasControl, regressionsOf, factsOf }: Comparison,
+  { facts: given, mayRepeat, regressionsOf, factsOf }: Comparison,
   { name, what, stepsOf, add }: Repeat,
   first: readonly Regression[],
 ): Promise<Repeated> {
   const { state, runs } = context;
   const unsure = { regressions: first.map((one) => ({ ...one, isSure: false })), isOpen: false };
   const steps = state.fresh ? stepsOf(state.fresh.report.faultList, given.change) : [];
-  if (!hasControl || steps.length === 0) return unsure;
+  if (!mayRepeat || steps.length === 0) return unsure;
   const attempts = runsWith(context, steps, name, what);
   const further = (['base', 'change'] as const).flatMap((side) =>
     Array.from({ length: runsNeeded[side] - 1 }, (_, at) => ({ side, number: at + 1 })),

@@ -301,7 +301,7 @@ describe('a worse failover', () => {
 
   describe('by a hook that fails', () => {
     const stop = (hasFailedHook) => ({ isHandover: null, overGrace: [], hasFailedHook });
-    async function withHook(ofRuns) {
+    async function withHook(ofRuns, more = {}) {
       edit(/( +)volumeMounts:/, '$1lifecycle: {preStop: {exec: {command: [/handover]}}}\n$&');
       const facts = {
         timers: null,
@@ -313,7 +313,8 @@ describe('a worse failover', () => {
       const spy = vi.spyOn(failover, 'failoverFacts').mockImplementation((_, { plan }) => {
         const name = basename(plan.reportDir);
         if (ofRuns[name] === 'undecided') return { ...facts, stops: [] };
-        return { ...facts, stops: [stop(ofRuns[name] ?? ['report', 'hook'].includes(name))] };
+        const own = stop(ofRuns[name] ?? ['report', 'hook'].includes(name));
+        return { ...facts, stops: [{ ...own, ...more[name] }] };
       });
       onTestFinished(() => spy.mockRestore());
       return check({});
@@ -334,6 +335,19 @@ describe('a worse failover', () => {
       { 'base-hook': 'undecided', 'base-hook-2': true },
     ])('does not with %j', async (ofRuns) => {
       expect((await withHook(ofRuns)).blocks).toBe(false);
+    });
+
+    test('gets no repeats once it is waived', async () => {
+      waive('redis.yaml', 'failover-regressed');
+      expect(await withHook({})).toMatchObject({
+        blocks: false,
+        kinds: ['fresh-install', 'upgrade'],
+      });
+    });
+
+    test('gets no repeats beside a fact that needs none', async () => {
+      const result = await withHook({}, { report: { overGrace: ['old-0/redis'] } });
+      expect(result).toMatchObject({ blocks: true, kinds: ['fresh-install', 'upgrade'] });
     });
 
     test('is inconclusive if a repeat shows nothing', async () => {
