@@ -7,7 +7,9 @@ import { defaultFault, type FaultTarget, upgradeFault } from '../model/fault.ts'
 import { firstAttemptOf } from '../model/fault-step.ts';
 import type { Report } from '../model/report.ts';
 import { failoverRuleIds, type SettingFinding } from '../model/setting-rules.ts';
+import { type ListFacts, listFacts } from '../topology/fault-list.ts';
 import { violationText } from '../topology/violation-text/violation-text.ts';
+import { lacksElection } from './availability/eligible.ts';
 import { outageMs } from './availability/failover-trials.ts';
 import { killedExitCode, podUsedUpGrace, usedUpGrace } from './availability/graceful-stop.ts';
 import { during, type IndexedFault, ofKind, type RunIndex } from './run-index.ts';
@@ -105,6 +107,11 @@ export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts 
     symptoms: new Map(run.faults.map((one) => [firstAttemptOf(one.id), lastingSymptoms(run, one)])),
     hasMissedReturn: aims.includes('missed'),
   };
+}
+
+/** What decides the default faults, with the election that this run still lacks. */
+export function dueListFacts(run: RunIndex): ListFacts {
+  return { ...listFacts(run.topology, run.events), forcesElection: lacksElection(run) };
 }
 
 /** A hook that shuts its server down is killed with its container, which a kubelet reports as a failure. */

@@ -1,12 +1,12 @@
 /** Gives each step of the plan that a failure hides a deployment of its own. */
 
-import { lacksElection } from '../../checker/availability/eligible.ts';
+import { dueListFacts } from '../../checker/failover-facts.ts';
 import { indexEvidence } from '../../checker/index-evidence.ts';
 import { hasDefaultCount, mayForceElection } from '../../model/default-faults.ts';
 import type { FaultStep } from '../../model/fault-step.ts';
 import type { Plan } from '../../model/plan.ts';
 import { readEvidence } from '../../stored/stored-evidence.ts';
-import { expandFaults, listFacts } from '../../topology/fault-list.ts';
+import { expandFaults } from '../../topology/fault-list.ts';
 import { failuresIn, gapsIn, stepName, stepNames, stepsOfList } from '../../trials/failures.ts';
 import { firstAnswer } from '../../trials/planner.ts';
 import { hasStarted, oncePerRun, type Trial } from '../../trials/trial.ts';
@@ -26,10 +26,9 @@ function hiddenSteps({ report }: Trial, baseFailsAt: number): readonly string[] 
   );
 }
 
-const listFactsOf = oncePerRun(({ report, reportDir }) => {
-  const run = indexEvidence(readEvidence(reportDir, report));
-  return { ...listFacts(run.topology, run.events), forcesElection: lacksElection(run) };
-});
+const listFactsOf = oncePerRun(({ report, reportDir }) =>
+  dueListFacts(indexEvidence(readEvidence(reportDir, report))),
+);
 
 /** A run adds some default faults as it goes, so a failure keeps them out of its list and of its repeats. */
 function stepsNeverAdded(fresh: Trial, plan: Plan, baseFailsAt: number): readonly FaultStep[] {
@@ -41,7 +40,7 @@ function stepsNeverAdded(fresh: Trial, plan: Plan, baseFailsAt: number): readonl
   const facts = listFactsOf(fresh);
   const least = expandFaults(plan, { topology: facts.topology, mayForget: false });
   const met = [least, report.faultList].flatMap(stepNames);
-  const forcesElection = facts.forcesElection && mayForceElection(plan);
+  const forcesElection = facts.forcesElection === true && mayForceElection(plan);
   const { steps } = expandFaults(plan, { ...facts, forcesElection });
   return steps.filter((step) => !met.includes(stepName(step)));
 }
