@@ -87,6 +87,8 @@ export interface Setup {
   readonly tls: boolean;
   /** The Sentinels' password, where they are known to need one; otherwise null. */
   readonly sentinelPassword: string | null;
+  /** The ACL user that this password belongs to; left out for the default user. */
+  readonly sentinelUser?: string | undefined;
   /** Present only until the running servers have resolved what the credentials above leave unknown. */
   readonly login?: {
     readonly open: OpenQuestions;

@@ -68,6 +68,7 @@ const foundLogin = object('The login that the servers accepted, where no flag ga
   user: orNull(text('ACL user; null: the default user')),
   servers: orNull(passwordPlace),
   sentinels: orNull(passwordPlace),
+  sentinelUser: optional(text('ACL user of the Sentinels’ own password; absent: the default user')),
 });
 
 const certificate = (title: string) =>

@@ -28,7 +28,8 @@ export interface PlannedClient extends Omit<TriedClient, 'routes'> {
   readonly routes: readonly PlannedRoute[];
 }
 
-export interface Deployed extends Pick<Setup, 'user' | 'password' | 'sentinelPassword' | 'tls'> {
+export interface Deployed
+  extends Pick<Setup, 'user' | 'password' | 'sentinelPassword' | 'sentinelUser' | 'tls'> {
   readonly objects: readonly KubeObject[];
   /** The values of the stand-in Secrets. */
   readonly madeUp: readonly string[];
@@ -144,7 +145,11 @@ function dialOf(
     const words = own === null ? [] : ownUser ? [ownUser, own] : [own];
     return { words, isAssumed: own !== null || login.password !== null };
   };
-  const forSentinels = loginOf(route.sentinelLogin, null, deployed.sentinelPassword);
+  const forSentinels = loginOf(
+    route.sentinelLogin,
+    deployed.sentinelUser ?? null,
+    deployed.sentinelPassword,
+  );
   const { origin, pod: podSpec } = route.container;
   const named = host.split('.')[pod === null ? 1 : 2] ?? null;
   const isRemote =

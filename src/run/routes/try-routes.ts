@@ -162,7 +162,7 @@ async function readClients(context: TopologyContext, source: ClientSource, base?
     )
     .flatMap((one) => [...textsByKey(one).values()]);
   const routing = routingAround({ ...source, objects }, base);
-  const login = (base && setup.upgrade) || setup;
+  const login = { ...setup, ...(base && setup.upgrade) };
   return { routing, clients: planTries(routing, { ...login, tls: setup.tls, objects, madeUp }) };
 }
 

@@ -52,7 +52,7 @@ import { appService, connectionSettings, ownAppObjects } from './harness/own-app
 import { memoryLimitsMib } from './harness/pod-memory.ts';
 import { probeObjects } from './harness/probe-objects.ts';
 import { mergeOpenings, openingsOf } from './harness/used-ports.ts';
-import { withAddedLogin } from './login/added-login.ts';
+import { refuseChangedSentinelUser, withAddedLogin } from './login/added-login.ts';
 import { openQuestions, upgradedCredentials } from './login/pending-login.ts';
 import { withPrintedSecrets, withPrintedTls } from './printed-secrets.ts';
 import { withOperatorUpgrade } from './upgrade/operator-upgrade.ts';
@@ -113,6 +113,7 @@ export async function prepareSetup(
       : withAddedLogin(plan, { ...next.credentials, ...(toLogin?.auth && { password }) }, added),
   );
   return withLogin({ ...withUpgrade(plan, runId, ...given), ...standIns }, first, async (found) => {
+    refuseChangedSentinelUser(plan, found);
     const after = upgradedCredentials(plan, found, first.setup.objects, next.setup.objects);
     const [from, to] = await assembleBoth(found, withAddedLogin(plan, after.credentials, added));
     return withUpgrade(after.plan, runId, from, to);
@@ -302,7 +303,7 @@ async function prepareOne(
       clusterScoped: where.clusterScoped,
     });
     const runName = (name: string) => (existing ? `${name}-${runId}` : name);
-    const { user, password, sentinelPassword, tls } = credentials;
+    const { user, password, sentinelPassword, sentinelUser, tls } = credentials;
     const prepared: Setup = {
       topology: setup.topology,
       shipped,
@@ -335,6 +336,7 @@ async function prepareOne(
       user,
       tls: tls !== null,
       sentinelPassword: sentinelPassword ?? (shipped && sentinels.length > 0 ? password : null),
+      ...(sentinelUser && { sentinelUser }),
       ...(clients.length > 0 && {
         clientAccess: {
           connection: connectionSettings(appInput),

@@ -76,11 +76,18 @@ export function passwordOf(
   return secretValueOf(objects, auth, flag);
 }
 
-/** The user and password for the servers, and the Sentinels' password where it differs. */
+/** The user and password for the servers, and those for the Sentinels where they differ. */
 export interface Passwords {
   readonly user: string | null;
   readonly password: string | null;
   readonly sentinelPassword: string | null;
+  /** Left out for the default user. */
+  readonly sentinelUser?: string | undefined;
+}
+
+/** The arguments of AUTH that come before a password. */
+export function userWords(user: string | null | undefined): readonly string[] {
+  return user ? [user] : [];
 }
 
 /**
@@ -125,14 +132,17 @@ export function withNextPassword(
 /** Passes the passwords, if any, to our own pods through a Secret. */
 export function withPassword(
   objects: readonly KubeObject[],
-  { user, password, sentinelPassword }: Passwords,
+  { user, password, sentinelPassword, sentinelUser }: Passwords,
 ): KubeObject[] {
   const held = [
     { variable: 'REDIS_PASSWORD', key: 'password', value: password },
     { variable: 'SENTINEL_PASSWORD', key: 'sentinel-password', value: sentinelPassword },
   ].flatMap(({ value, ...place }) => (value === null ? [] : [{ ...place, value }]));
-  const login = user === null ? [] : [{ name: 'REDIS_USERNAME', value: user }];
-  return withSecret(objects, secretName, held, login);
+  const users = [
+    { name: 'REDIS_USERNAME', value: user },
+    { name: 'SENTINEL_USERNAME', value: sentinelUser },
+  ].flatMap(({ name, value }) => (value ? [{ name, value }] : []));
+  return withSecret(objects, secretName, held, users);
 }
 
 /** Our own Secret that gives the app and the observer the CA and a client certificate. */

@@ -1,6 +1,7 @@
 import type { FirstStepEvent } from '../../../model/event/fault.ts';
 import { asList } from '../../../model/json-value.ts';
 import { workloadOf } from '../../../model/kube/pod.ts';
+import { userWords } from '../../../source/login/credentials.ts';
 import type { ServerValues, TopologyContext } from '../../context.ts';
 import { type RedisServer, redisServers, sentinelServers } from '../../watch/world.ts';
 
@@ -29,8 +30,8 @@ export async function rejectedPasswords(
     );
   };
   const rejections = await Promise.all([
-    ...tryOn(redisServers(context), 'password', setup.upgrade?.user ? [setup.upgrade.user] : []),
-    ...tryOn(sentinelServers(context), 'sentinelPassword', []),
+    ...tryOn(redisServers(context), 'password', userWords(setup.upgrade?.user)),
+    ...tryOn(sentinelServers(context), 'sentinelPassword', userWords(setup.sentinelUser)),
   ]);
   return rejections.flat();
 }

@@ -4,6 +4,7 @@ import { ForeignObjectError, UsageError } from '../../../model/errors.ts';
 import { changesReplicaCount, type LoginEvent } from '../../../model/event/fault.ts';
 import type { KubeObject } from '../../../model/kube/kube-object.ts';
 import type { AskReply } from '../../../pod/observer/observer-protocol.ts';
+import { userWords } from '../../../source/login/credentials.ts';
 import { firstStepOf, nameOf } from '../../../source/upgrade/rollout.ts';
 import { NoFaultTarget, SetupBroken, type TopologyContext } from '../../context.ts';
 import { allowingAll, loadPolicySelector } from '../../setup/harness/network-policies.ts';
@@ -164,7 +165,7 @@ export async function probeNewPasswords(context: TopologyContext, faultId: strin
     }
   };
   const { password, sentinelPassword } = upgrade;
-  const user = upgrade.user === null ? [] : [upgrade.user];
+  const [user, sentinelUser] = [userWords(upgrade.user), userWords(setup.sentinelUser)];
   await Promise.all([
     ...(password === null || password === setup.password
       ? []
@@ -172,7 +173,7 @@ export async function probeNewPasswords(context: TopologyContext, faultId: strin
     ...(sentinelPassword === null || sentinelPassword === setup.sentinelPassword
       ? []
       : sentinelServers(context).map((server) =>
-          probe(server, `${server.pod}/${server.container}`, [sentinelPassword]),
+          probe(server, `${server.pod}/${server.container}`, [...sentinelUser, sentinelPassword]),
         )),
   ]);
 }

@@ -28,8 +28,23 @@ export function placesOfLogin(
     const { place } = candidate;
     return { place, index: passwords.filter((one) => one.place === place).indexOf(candidate) };
   };
-  const { user, password, sentinelPassword } = found;
-  return { user, servers: placeOf(password), sentinels: placeOf(sentinelPassword) };
+  const { user, password, sentinelPassword, sentinelUser } = found;
+  return {
+    user,
+    servers: placeOf(password),
+    sentinels: placeOf(sentinelPassword),
+    ...(sentinelUser && { sentinelUser }),
+  };
+}
+
+/** @throws UsageError if the new Sentinels took another user, because our pods could not ask them */
+export function refuseChangedSentinelUser({ faults }: Plan, first: Credentials): void {
+  const next = faults.toLogin?.foundLogin;
+  const hasOwnLogin = next !== undefined && (next.sentinels !== null || next.sentinelUser);
+  if (!hasOwnLogin || next.sentinelUser === first.sentinelUser) return;
+  throw new UsageError(
+    `fault upgrade cannot follow the Sentinels from user ${first.sentinelUser ?? 'default'} to user ${next.sentinelUser ?? 'default'}; give both set-ups the same one`,
+  );
 }
 
 interface NextSetup {

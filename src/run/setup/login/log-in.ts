@@ -26,7 +26,14 @@ import { type RedisServer, redisServers, sentinelServers } from '../../watch/wor
 import { withPrintedTls } from '../printed-secrets.ts';
 import { watchStarts } from '../start/ready.ts';
 import { loginCandidates, placesOfLogin } from './added-login.ts';
-import { type Ask, acceptedLogin, chooseLogin, isDenied, neededCommands } from './try-logins.ts';
+import {
+  type Ask,
+  acceptedLogin,
+  chooseLogin,
+  firstLogin,
+  isDenied,
+  neededCommands,
+} from './try-logins.ts';
 
 /** How long a running server may take to listen. */
 const answerTimeoutMs = 30_000;
@@ -94,7 +101,7 @@ export async function logIn(given: ObservedContext): Promise<ObservedContext> {
   }
 
   const { objects: all, applied, upgrade, ...completed } = await login.complete(found);
-  const { password, user, sentinelPassword, tls, clientAccess } = completed;
+  const { password, user, sentinelPassword, sentinelUser, tls, clientAccess } = completed;
   const { login: _, ...before } = context.setup;
   const setup: Setup = {
     ...before,
@@ -103,6 +110,7 @@ export async function logIn(given: ObservedContext): Promise<ObservedContext> {
     password,
     user,
     sentinelPassword,
+    ...(sentinelUser && { sentinelUser }),
     tls,
     ...(upgrade && { upgrade }),
     ...(clientAccess && { clientAccess }),
@@ -128,12 +136,13 @@ function currentObjects({ objects, liveSecrets = [] }: Setup): readonly KubeObje
 
 /** The credentials as our pods read them from their environment (pod/logins.ts). */
 function variablesOf(
-  { user, password, sentinelPassword, tls }: Credentials,
+  { user, password, sentinelPassword, sentinelUser, tls }: Credentials,
   upgrade?: Passwords,
 ): Readonly<Record<string, string>> {
   const variables = {
     REDIS_USERNAME: user,
     REDIS_PASSWORD: password,
+    SENTINEL_USERNAME: sentinelUser,
     SENTINEL_PASSWORD: sentinelPassword,
     ...(upgrade && nextLoginVariables({ user, password, sentinelPassword }, upgrade)),
     REDIS_TLS_CA: tls?.ca,
@@ -163,20 +172,30 @@ async function findPasswords(
       return (await chooseLogin(askOf(context, server), users, passwords)) ?? undefined;
     }));
   const found = { ...known, ...login };
+  return { ...found, ...(await findSentinelLogin(context, found, candidates)) };
+}
 
-  // The Sentinels get the servers' login unless they have their own.
-  const mayDiffer = found.user !== null || values.some((value) => value !== found.password);
-  if (known.sentinelPassword !== null || context.setup.sentinelPorts.size === 0 || !mayDiffer) {
-    return found;
-  }
+/** The Sentinels' own login; null where they are open, or take that of the servers. */
+async function findSentinelLogin(
+  context: ObservedContext,
+  { user, password, sentinelPassword }: Credentials,
+  candidates: Candidates,
+): Promise<Pick<Credentials, 'sentinelPassword' | 'sentinelUser'> | null> {
+  const values = candidates.passwords.map(({ value }) => value);
+  const mayDiffer =
+    candidates.users.length > 0 || user !== null || values.some((value) => value !== password);
+  if (context.setup.sentinelPorts.size === 0 || !mayDiffer) return null;
   const question = [['SENTINEL', 'MASTERS']];
   const sentinel = await closedServer(context, () => sentinelServers(context), question);
-  if (sentinel === null) return found;
+  if (sentinel === null) return null;
   const ask = askOf(context, sentinel);
-  if (found.password !== null && (await acceptedLogin(ask, found.user, [found.password]))) {
-    return found;
-  }
-  return { ...found, sentinelPassword: (await acceptedLogin(ask, null, values))?.password ?? null };
+  const isShared = sentinelPassword === null && password !== null;
+  if (isShared && (await acceptedLogin(ask, user, [password]))) return null;
+  const passwords = sentinelPassword === null ? values : [sentinelPassword];
+  const login = await firstLogin(ask, [null, ...candidates.users], passwords, question);
+  return (
+    login && { sentinelPassword: login.password, ...(login.user && { sentinelUser: login.user }) }
+  );
 }
 
 function remarksOn(known: Credentials, found: Credentials, { passwords }: Candidates): string[] {
@@ -189,6 +208,7 @@ function remarksOn(known: Credentials, found: Credentials, { passwords }: Candid
     isNew('sentinelPassword')
       ? `the Sentinels accept the password from ${from(found.sentinelPassword)}`
       : [],
+    isNew('sentinelUser') ? `the run asks the Sentinels as ACL user ${found.sentinelUser}` : [],
   ].flat();
 }
 

@@ -72,7 +72,7 @@ export function upgradedCredentials(
     const place = nextPlaceOf(value, part) ?? placeOf(value);
     return place ? ({ kind: 'secret', name: place.name, key: place.key } as const) : null;
   };
-  const { user, password, sentinelPassword, tls } = credentials;
+  const { password, sentinelPassword, tls } = credentials;
   const sources = {
     auth: sourceOf(password),
     sentinelAuth: sourceOf(sentinelPassword, 'sentinel'),
@@ -80,7 +80,7 @@ export function upgradedCredentials(
   return {
     plan: { ...plan, setup: { ...plan.setup, ...sources } },
     credentials: {
-      user,
+      ...credentials,
       password: follow(password),
       sentinelPassword: follow(sentinelPassword, 'sentinel'),
       tls: tls && { ...tls, ca: follow(tls.ca) ?? tls.ca },

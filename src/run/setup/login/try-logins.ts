@@ -37,6 +37,20 @@ export async function acceptedLogin(
   return password === undefined ? null : { user, password };
 }
 
+/** The first login that may send these commands; null when there is none. */
+export async function firstLogin(
+  ask: Ask,
+  users: readonly (string | null)[],
+  passwords: readonly string[],
+  commands: readonly (readonly string[])[],
+): Promise<Login | null> {
+  for (const user of users) {
+    const login = await acceptedLogin(ask, user, passwords);
+    if (login && !(await ask([authCommand(login), ...commands])).some(isDenied)) return login;
+  }
+  return null;
+}
+
 /**
  * The login that the server accepts and that has the rights for a run. The default user goes first.
  * If none has the rights, the first that is accepted, so that the server's refusal can be shown.

@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../../../src/model/plan.ts';
-import { withAddedLogin } from '../../../../../src/run/setup/login/added-login.ts';
+import {
+  refuseChangedSentinelUser,
+  withAddedLogin,
+} from '../../../../../src/run/setup/login/added-login.ts';
 import type { Credentials } from '../../../../../src/source/login/credentials.ts';
 
 const servers = (...args: string[]) => [
@@ -27,4 +30,17 @@ test.each([
 ])('the password of an upgrade that %s', (_, old, next, password) => {
   const setups = { given: none, before: servers(...old), objects: servers(...next) };
   expect(withAddedLogin({ faults: {} } as Plan, none, setups).password).toBe(password);
+});
+
+test.each([
+  [undefined, 'sentinel', /from user default to user sentinel/],
+  ['sentinel', undefined, /from user sentinel to user default/],
+  ['sentinel', 'sentinel', null],
+  [undefined, undefined, null],
+])("an upgrade from the Sentinels' user %s to %s", (before, sentinelUser, refusal) => {
+  const foundLogin = { sentinels: { place: 'Secret kv, key word', index: 0 }, sentinelUser };
+  const upgrade = () =>
+    refuseChangedSentinelUser({ faults: { toLogin: { foundLogin } } }, { sentinelUser: before });
+  if (refusal) expect(upgrade).toThrow(refusal);
+  else expect(upgrade).not.toThrow();
 });

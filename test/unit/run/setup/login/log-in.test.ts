@@ -42,7 +42,9 @@ async function startServer(users: Users | null, tls: boolean): Promise<number> {
         user = named;
       }
       if (user === undefined) return '-NOAUTH Authentication required.';
-      return command === 'SET' && user.mayWrite === false ? '-NOPERM no' : '+OK';
+      return ['SET', 'SENTINEL'].includes(command) && user.mayWrite === false
+        ? '-NOPERM no'
+        : '+OK';
     };
     socket.on('error', () => {});
     socket.on('data', (data) => {
@@ -65,7 +67,13 @@ async function startServer(users: Users | null, tls: boolean): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-const manifests = (keys: readonly string[], port: number) => `
+const sentinelContainer = (port: number) => `
+        - name: sentinel
+          image: redis:8
+          command: [redis-sentinel, /etc/sentinel.conf, --port, '${port}']
+          ports: [{containerPort: ${port}}]`;
+
+const manifests = (keys: readonly string[], port: number, sentinelPort?: number) => `
 apiVersion: v1
 kind: Secret
 metadata: {name: login}
@@ -74,7 +82,7 @@ stringData: {${keys.map((key) => `${key}: rendered-${key}`).join(', ')}}
 apiVersion: v1
 kind: Service
 metadata: {name: kv}
-spec: {selector: {app: kv}, ports: [{port: ${port}}]}
+spec: {selector: {app: kv}, ports: [{name: a, port: ${port}}${sentinelPort ? `, {name: b, port: ${sentinelPort}}` : ''}]}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -89,7 +97,7 @@ spec:
         - name: server
           image: redis:8
           ports: [{containerPort: ${port}}]
-          volumeMounts: [{name: login, mountPath: /login}]
+          volumeMounts: [{name: login, mountPath: /login}]${sentinelPort ? sentinelContainer(sentinelPort) : ''}
       volumes: [{name: login, secret: {secretName: login}}]
 `;
 
@@ -97,12 +105,17 @@ spec:
 async function loggedIn(
   live: Readonly<Record<string, string>>,
   users: Users | null,
-  { tls = false, flags = {} }: { tls?: boolean; flags?: Partial<SetupPlan> } = {},
+  {
+    tls = false,
+    flags = {},
+    sentinel,
+  }: { tls?: boolean; flags?: Partial<SetupPlan>; sentinel?: Users } = {},
 ) {
   const port = await startServer(users, tls);
+  const sentinelPort = sentinel && (await startServer(sentinel, tls));
   const folder = mkdtempSync(join(tmpdir(), 'rkc-login-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'kv.yaml'), manifests(Object.keys(live), port));
+  writeFileSync(join(folder, 'kv.yaml'), manifests(Object.keys(live), port, sentinelPort));
   const plan = {
     ...basePlan,
     setup: { ...basePlan.setup, topology: null, manifests: folder, ...flags },
@@ -113,16 +126,17 @@ async function loggedIn(
   const [clock, signal] = [systemClock, new AbortController().signal];
   const zeroUs = clock.nowUs();
   const recorder = openRecorder(clock, zeroUs, { write() {} } as unknown as NdjsonWriter);
+  const names = sentinel ? ['server', 'sentinel'] : ['server'];
   const pod = podState({
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name: 'kv-0', uid: 'u0' },
-    spec: { nodeName: 'n', containers: [{ name: 'server' }] },
+    spec: { nodeName: 'n', containers: names.map((name) => ({ name })) },
     status: {
       phase: 'Running',
       podIP: '127.0.0.1',
       podIPs: [{ ip: '127.0.0.1' }],
-      containerStatuses: [{ name: 'server', ready: true, state: { running: {} } }],
+      containerStatuses: names.map((name) => ({ name, ready: true, state: { running: {} } })),
     },
   });
   recorder.record({ kind: 'pod', pod, part: 'redis' });
@@ -161,7 +175,9 @@ async function loggedIn(
     },
   } as unknown as ObservedContext);
   const ping = await observer.ask(`127.0.0.1:${port}`, ['PING']);
-  return { ...context, said, applied, told, ping };
+  const ofSentinel =
+    sentinel && (await observer.ask(`127.0.0.1:${sentinelPort}`, ['PING'], { kind: 'sentinel' }));
+  return { ...context, said, applied, told, ping, ofSentinel };
 }
 
 test('the accepted value of the live Secret reaches the observer, our app and the redaction', async () => {
@@ -215,6 +231,29 @@ test('users with the same rights need --auth-user, and nothing more', async () =
   await expect(loggedIn(ofUsers, users)).rejects.toThrow(/\(exporter, app\).*--auth-user NAME/);
   const { setup } = await loggedIn(ofUsers, users, { flags: { authUser: 'exporter' } });
   expect(setup).toMatchObject({ user: 'exporter', password: 'word-1' });
+});
+
+test("the Sentinels' own user with the rights reaches the observer and our app", async () => {
+  const { plan, setup, applied, ofSentinel } = await loggedIn(ofUsers, null, {
+    sentinel: { exporter: { password: 'word-1', mayWrite: false }, app: { password: 'word-2' } },
+  });
+  expect(setup).toMatchObject({ password: null, sentinelUser: 'app', sentinelPassword: 'word-2' });
+  expect(plan.setup.foundLogin).toMatchObject({ user: null, sentinelUser: 'app' });
+  expect(ofSentinel?.ok).toBe(true);
+  expect(JSON.stringify(applied)).toContain('{"name":"SENTINEL_USERNAME","value":"app"}');
+});
+
+test.each([
+  ["the servers' login", 'word-1', null],
+  ['another password', 'word-2', 'word-2'],
+])('Sentinels with %s for their default user need no other user', async (_, password, own) => {
+  const { setup, ofSentinel } = await loggedIn(
+    ofUsers,
+    { default: { password: 'word-1' } },
+    { sentinel: { default: { password }, app: { password: 'word-2' } } },
+  );
+  expect([setup.sentinelUser, setup.sentinelPassword]).toEqual([undefined, own]);
+  expect(ofSentinel?.ok).toBe(true);
 });
 
 test.each([
