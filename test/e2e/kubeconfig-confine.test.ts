@@ -131,14 +131,14 @@ describe.skipIf(lab.missing !== null || !hasHelm)('confinement on kubeconfig', (
       ...['--rate', '60', '--client', 'none', ...flags],
     ]);
     skip(/only\s+after\s+its\s+start/.test(stdout), 'the network confines a new pod too late');
-    const reached = standIn.ask('smembers', namespace).split('\n').filter(Boolean).sort();
+    const reached = () => standIn.ask('smembers', namespace).split('\n').filter(Boolean).sort();
     return { ...readReport(workspace.reportDir), exitCode, output: stderr + stdout, reached };
   }
 
   test('with confine: false, the sidecar and the hooks reach production', options, async (t) => {
     const chart = templates(production, '[{}]');
     const { reached, output } = await run(t, [chart], '--fault', 'noop', '--confine=false');
-    expect(reached, output).toEqual(['hook', 'sidecar', 'stop']);
+    await expect.poll(reached, { message: output }).toEqual(['hook', 'sidecar', 'stop']);
   });
 
   test('by default they do not, nor after an upgrade that drops a policy', options, async (t) => {
@@ -157,7 +157,7 @@ describe.skipIf(lab.missing !== null || !hasHelm)('confinement on kubeconfig', (
     expect(exitCode, output).toBe(0);
     expect(report.environment.fidelity.join()).toMatch(/Ingress shop; --expose hosts/);
     // A policy that lapses for a moment is a gap, and the result must then say so.
-    if (report.confinement?.confined) expect(reached, output).toEqual([]);
+    if (report.confinement?.confined) expect(reached(), output).toEqual([]);
     else expect(report.confinement?.gaps).toEqual([expect.stringContaining('for a moment')]);
   });
 
