@@ -24,6 +24,8 @@ export interface Stop {
   readonly overGrace: readonly string[] | null;
   /** Null if a hook ended in a way that is not known. */
   readonly hasFailedHook: boolean | null;
+  /** The old pod of an upgrade may already have the new set-up's files. */
+  readonly isInUpgrade?: true;
 }
 
 export interface FailoverFacts {
@@ -68,6 +70,7 @@ export function failoverFacts(run: RunIndex, { faults }: Report): FailoverFacts 
         record.name === defaultFault && run.timing.promotion ? record.handover === true : null,
       overGrace: overGrace(run, fault, record.target),
       hasFailedHook: hasFailedHook(run, fault, record.target),
+      ...(record.name === upgradeFault && { isInUpgrade: true }),
     }),
   );
   const timed = deletions.findLast(({ fault }) => fault.held) ?? deletions.at(-1);

@@ -10,7 +10,8 @@ import type { AssertPlan } from '../../model/plan.ts';
 import { type AllowedLoss, allowedLossText, lossAllowedBy } from '../../model/save-rules.ts';
 import { lossRuleIds } from '../../model/setting-rules.ts';
 import { selects } from '../../source/parts/redis-service.ts';
-import { serversOf } from '../../source/server/server.ts';
+import { hasDataVolume } from '../../source/server/persistence.ts';
+import { type Server, serversOf } from '../../source/server/server.ts';
 import type { Source } from '../../source/source.ts';
 import type { Difference, Regression } from '../result.ts';
 import { scriptsOf } from './start-inputs.ts';
@@ -105,6 +106,18 @@ function stopInputs({ objects }: FailoverSide['source']) {
   };
 }
 
+/** Whether a stop of the base went wrong in an upgrade, where it may have run the change's script. */
+export function mayHaveRunNewScript(
+  { stops }: FailoverFacts,
+  base: FailoverSide['source'],
+  head: FailoverSide['source'],
+): boolean {
+  return (
+    stops.some((stop) => stop.isInUpgrade && (stop.hasFailedHook || stop.overGrace?.length)) &&
+    !isDeepStrictEqual(stopInputs(base).scripts, stopInputs(head).scripts)
+  );
+}
+
 export function slowerDetection(...[base, head, differences]: Sides): readonly Regression[] {
   const [old, now] = [base.facts.timers, head.facts.timers];
   if (!old || !now || !isLongerOutage(base, old.predictedMs, now.predictedMs)) return [];
@@ -124,7 +137,7 @@ function isLongerOutage({ assert }: FailoverSide, oldMs: number, nowMs: number):
 /** A pod with little data is replaced and started in about this time, ms. */
 const restartMs = 2000;
 
-/** Only the probes that both sides have count, because adding one must not block. */
+/** Only the probes that the base has count, because adding one must not block. */
 export function laterReadiness(...[base, head, differences]: Sides): readonly Regression[] {
   if (base.facts.elects || head.facts.elects) return [];
   const before = awaitedContainers(base);
@@ -133,7 +146,7 @@ export function laterReadiness(...[base, head, differences]: Sides): readonly Re
     return old ? [[old, now] as const] : [];
   });
   const predictedMs = (isQuick: boolean): readonly [number, number] => [
-    restartMs + Math.max(0, ...pairs.map(([old, now]) => readyAfterMs(old, now, isQuick))),
+    restartMs + Math.max(0, ...pairs.map(([old]) => readyAfterMs(old, old, isQuick))),
     restartMs + Math.max(0, ...pairs.map(([old, now]) => readyAfterMs(now, old, isQuick))),
   ];
   const [oldMs, nowMs] = predictedMs(false);
@@ -150,8 +163,7 @@ function awaitedContainers({ source, facts }: FailoverSide): ReadonlyMap<string,
   const waiting = objects.filter(
     ({ kind, spec }) => kind === 'Service' && asMap(spec).publishNotReadyAddresses !== true,
   );
-  const workloads = serversOf(objects)
-    .filter((server) => server.kind === 'data')
+  const workloads = dataServersOf(source)
     .map(({ workload }) => workload)
     .filter(({ metadata }) => !facts.replicaWorkloads.has(metadata.name))
     .filter((workload) => waiting.some((service) => selects(service, workload)));
@@ -168,9 +180,9 @@ function awaitedContainers({ source, facts }: FailoverSide): ReadonlyMap<string,
  * On average, a probe first meets a ready server half a period after its delay.
  * @param isQuick whether the server passes the readiness probe that a kubelet makes at a start without a delay
  */
-function readyAfterMs(container: JsonMap, other: JsonMap, isQuick: boolean): number {
+function readyAfterMs(container: JsonMap, ofBase: JsonMap, isQuick: boolean): number {
   const seconds = ['startupProbe', 'readinessProbe'].map((name) => {
-    if (!container[name] || !other[name]) return 0;
+    if (!container[name] || !ofBase[name]) return 0;
     const { initialDelaySeconds, periodSeconds, successThreshold } = asMap(container[name]);
     const isAtOnce = isQuick && name === 'readinessProbe' && !Number(initialDelaySeconds);
     const periods = (Number(successThreshold) || 1) - (isAtOnce ? 1 : 0.5);
@@ -180,13 +192,36 @@ function readyAfterMs(container: JsonMap, other: JsonMap, isQuick: boolean): num
 }
 
 /** A replica has the writes that the snapshot lacks, so only a server without one is compared. */
+function isKeptBySnapshots({ masters, hasReplicas }: FailoverFacts): boolean {
+  return !hasReplicas && directiveValue('appendonly', masters[0]?.appendonly) === false;
+}
+
+/** A server without CONFIG does not tell them. */
+export function hidesSaveRules(facts: FailoverFacts): boolean {
+  return isKeptBySnapshots(facts) && facts.masters[0]?.save === undefined;
+}
+
+function dataServersOf({ objects }: FailoverSide['source']): readonly Server[] {
+  return serversOf(objects).filter(({ kind }) => kind === 'data');
+}
+
+/** The rules after the last `save ""`; null unless the files spell them all out. */
+function declaredSaveRules(source: FailoverSide['source']): string | null {
+  const [server] = dataServersOf(source);
+  if (server?.setting('save').state !== 'set') return null;
+  const words = server.settings.directives.flatMap((one) => (one.name === 'save' ? one.words : []));
+  return words.includes(null) ? null : words.slice(words.lastIndexOf('') + 1).join(' ');
+}
+
 export function largerLoss(...[base, head, differences]: Sides): readonly Regression[] {
-  const [old, now] = [base, head].map(({ facts: { masters, hasReplicas } }) => {
-    const [{ appendonly, save } = {}] = masters;
-    const isBySnapshot = !hasReplicas && directiveValue('appendonly', appendonly) === false;
-    return isBySnapshot && save ? lossAllowedBy(save) : null;
+  const [old, now] = [base, head].map(({ facts, source }) => {
+    const save = isKeptBySnapshots(facts) && (facts.masters[0]?.save ?? declaredSaveRules(source));
+    return save ? lossAllowedBy(save) : null;
   });
-  if (!old || !now || !base.facts.keepsData || base.assert.loss === 'any') return [];
+  const keepsData = hidesSaveRules(base.facts)
+    ? dataServersOf(base.source).some((one) => hasDataVolume(one))
+    : base.facts.keepsData;
+  if (!old || !now || !keepsData || base.assert.loss === 'any') return [];
   const allowedMs = (rules: readonly AllowedLoss[], unsaved: number): number =>
     1000 * (rules.findLast(({ changes }) => changes <= unsaved)?.seconds ?? Infinity);
   const isLarger = [...old, ...now].some(({ changes }) =>

@@ -6,11 +6,12 @@ import { regressionRule, safeguardRule } from '../../lint/rules/upgrade.ts';
 import { readEvidence } from '../../stored/stored-evidence.ts';
 import { oncePerRun } from '../../trials/trial.ts';
 import type { ComparedChange } from '../change.ts';
+import { hidesSaveRules, mayHaveRunNewScript } from '../compare/regressions.ts';
 import { regressionsOf } from '../compare/steady-facts.ts';
 import type { Block, RunningContext } from '../context.ts';
 import type { Difference, Regression } from '../result.ts';
 import type { LintedChange } from './lint-change.ts';
-import { repeats, withRepeats } from './repeated-facts.ts';
+import { repeats, stopOfBase, withRepeats } from './repeated-facts.ts';
 import { waiverLines } from './waiver-line.ts';
 import { entriesOf, entryOfRule, newWaivers } from './waivers.ts';
 
@@ -40,9 +41,10 @@ export async function failoverStep(
   hasControl: boolean,
 ): Promise<Block | null> {
   const { state, change, failOn } = context;
-  const old = state.failover ? null : state.factsOfBase;
-  const now = old && state.fresh && factsOf(state.fresh);
-  if (!old || !now) return null;
+  const seen = state.failover ? null : state.factsOfBase;
+  const now = seen && state.fresh && factsOf(state.fresh);
+  if (!seen || !now) return null;
+  const old = await withOwnStops(context, seen, hasControl);
   for (const text of uncompared(old, now))
     state.notes.push({ level: 'notice', title: 'not compared with the base', text });
   // Lint has blocked, or waived, the removal of a safeguard that it can read.
@@ -86,6 +88,18 @@ export async function failoverStep(
   };
 }
 
+/** A stop that may have run the change's script says nothing of the base, which then gets a run. */
+async function withOwnStops(
+  context: RunningContext,
+  facts: FailoverFacts,
+  hasControl: boolean,
+): Promise<FailoverFacts> {
+  const { base, head } = context.change;
+  if (!mayHaveRunNewScript(facts, base.source, head.source)) return facts;
+  const trial = hasControl ? await stopOfBase(context) : null;
+  return { ...facts, stops: (trial && factsOf(trial)?.stops) ?? [] };
+}
+
 function uncompared(old: FailoverFacts, now: FailoverFacts): readonly string[] {
   const lacks = (has: (facts: FailoverFacts) => unknown): string | null =>
     has(old) ? (has(now) ? null : 'the fresh install') : 'the base';
@@ -96,6 +110,9 @@ function uncompared(old: FailoverFacts, now: FailoverFacts): readonly string[] {
       : []),
     ...(timers && (old.timers || now.timers)
       ? [`the predicted outage, because no timeout of ${timers} is known`]
+      : []),
+    ...([old, now].some(hidesSaveRules)
+      ? ['save rules that the files do not spell out, because the server did not tell its own']
       : []),
   ];
 }

@@ -24,11 +24,15 @@ interface Repeat {
   add(known: FailoverFacts, own: FailoverFacts, side: Side): FailoverFacts | null;
 }
 
+function lastDeletion({ steps }: FaultList): readonly FaultStep[] {
+  return steps.filter(({ fault }) => fault === defaultFault).slice(-1);
+}
+
 export const repeats: Partial<Record<Regression['kind'], Repeat>> = {
   'hook-fails': {
     name: 'hook',
     what: 'one deletion',
-    stepsOf: ({ steps }) => steps.filter(({ fault }) => fault === defaultFault).slice(-1),
+    stepsOf: lastDeletion,
     add: (known, { stops }) =>
       stops.some(({ hasFailedHook }) => hasFailedHook !== null)
         ? { ...known, stops: [...known.stops, ...stops] }
@@ -116,6 +120,14 @@ async function repeated(
     if (!regressions.some(({ isSure }) => isSure)) return { regressions, isOpen: false };
   }
   return isOpen ? { ...unsure, isOpen } : { regressions, isOpen };
+}
+
+/** The run in which the base's master stops with the base's own files; null if there can be none. */
+export async function stopOfBase(context: RunningContext): Promise<Trial | null> {
+  const { fresh } = context.state;
+  const steps = fresh ? lastDeletion(fresh.report.faultList) : [];
+  const { base } = runsWith(context, steps, 'stop', 'one deletion');
+  return steps.length > 0 ? trialOf(context.runs, () => base(1)) : null;
 }
 
 /** Null if that side cannot have such a run. */

@@ -70,13 +70,18 @@ export function destructiveWorkloads(source: SplitSource): readonly DestructiveW
   });
 }
 
+/** Without the comments that follow a command. A `#` in quotes or within a word begins none. */
+function codeOf(script: string): string {
+  return script.replaceAll(/("(?:\\.|[^"\\\n])*"|'[^'\n]*')|[ \t]#.*/g, '$1');
+}
+
 function clientCalls(script: string): readonly string[] {
   return script.split(/[\n;&]/).filter((call) => clientProgram.test(call));
 }
 
 /** The calls that empty the first database. Another one may be a cache beside the kept data. */
 function wholeFlushes(script: string): readonly { call: string; host: string | undefined }[] {
-  return clientCalls(fillVariables(script, (_, fallback) => fallback)).flatMap((line) => {
+  return clientCalls(fillVariables(codeOf(script), (_, fallback) => fallback)).flatMap((line) => {
     const stages = line.split('|');
     // The programs after the client only read its reply.
     const sent = stages.slice(0, stages.findLastIndex((one) => clientProgram.test(one)) + 1);
@@ -94,9 +99,10 @@ function wholeFlushes(script: string): readonly { call: string; host: string | u
 }
 
 export function destructiveCommands(script: string): readonly string[] {
+  const code = codeOf(script);
   const found = [
-    ...(script.match(flush) ?? []),
-    ...clientCalls(script).flatMap((call) => call.match(destructiveArgument) ?? []),
+    ...(code.match(flush) ?? []),
+    ...clientCalls(code).flatMap((call) => call.match(destructiveArgument) ?? []),
   ];
   return [...new Set(found.map((one) => one.toUpperCase().replace(/\s+/, ' ')))].sort();
 }

@@ -59,8 +59,12 @@ export function changedAtRunTime(text: string): ReadonlySet<string> {
   );
 }
 
-export function commandOf({ spec }: DeclaredContainer): string {
-  return [...asList(spec.command), ...asList(spec.args)].join(' ');
+export function commandOf(container: DeclaredContainer): string {
+  return commandWords(container).join(' ');
+}
+
+function commandWords({ spec }: DeclaredContainer): readonly string[] {
+  return [...asList(spec.command), ...asList(spec.args)].map(String);
 }
 
 /**
@@ -88,10 +92,14 @@ export function namedFiles(container: Container, pod: readonly Container[]): Mou
 }
 
 /** The commands of a container's probes and hooks, each as one line. */
-export function handlerTexts({ spec }: DeclaredContainer): readonly string[] {
+export function handlerTexts(container: DeclaredContainer): readonly string[] {
+  return handlerWords(container).map((words) => words.join(' '));
+}
+
+function handlerWords({ spec }: DeclaredContainer): readonly (readonly string[])[] {
   const { lifecycle, readinessProbe, livenessProbe, startupProbe } = spec;
   return [lifecycle, readinessProbe, livenessProbe, startupProbe].map((handler) =>
-    textsIn(handler).join(' '),
+    textsIn(handler),
   );
 }
 
@@ -158,9 +166,12 @@ export function podTexts(index: SourceIndex, workload: KubeObject): PodTexts {
 function readTexts(index: SourceIndex, workload: KubeObject): PodTexts {
   const containers = resolvePod(index, workload);
   const parts = containers.map((container) => {
-    const handlers = handlerTexts(container).join(' ');
-    const named = namedFiles(container, containers).map(({ text }) => text);
-    const text = withoutComments([commandOf(container), handlers, ...named].join('\n'));
+    // A comment on a script's first line would end up behind `sh -c`. A single word may be a password.
+    const calls = [commandWords(container), handlerWords(container).flat()].map((words) =>
+      words.map((word) => (/\s/.test(word) ? withoutComments(word) : word)).join(' '),
+    );
+    const named = namedFiles(container, containers).map(({ text }) => withoutComments(text));
+    const text = [...calls, ...named].join('\n');
     const expanded = fillVariables(text, (name) => revealedValueOf(container, name));
     const files = [...container.files.values()].map((file) => withoutComments(file.text));
     const values = revealedValues(container).map((value) => `"value":"${value}"`);

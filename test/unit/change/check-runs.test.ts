@@ -337,6 +337,25 @@ describe('a worse failover', () => {
       expect((await withHook(ofRuns)).blocks).toBe(false);
     });
 
+    test.each([
+      [false, true],
+      [true, false],
+    ])(
+      "asks a run of the base, whose hook fails (%s), if the old pod had the change's script",
+      async (fails, blocks) => {
+        const script = (line) =>
+          `\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: hook}, data: {stop.sh: "#!/bin/sh\\n${line}"}}\n`;
+        edit(/( +)volumeMounts:\n( +)- /, '$&{name: hook, mountPath: /hook}\n$2- ');
+        edit(/( +)containers:/, '$1volumes: [{name: hook, configMap: {name: hook}}]\n$&');
+        writeFileSync('../base/redis.yaml', read('redis.yaml') + script('true'));
+        writeFileSync('redis.yaml', read('redis.yaml') + script('false'));
+        const inUpgrade = { upgrade: { isInUpgrade: true } };
+        const result = await withHook({ upgrade: true, 'base-stop': fails }, inUpgrade);
+        expect(result.kinds).toContain('base-stop');
+        expect(result.blocks).toBe(blocks);
+      },
+    );
+
     test('gets no repeats once it is waived', async () => {
       waive('redis.yaml', 'failover-regressed');
       expect(await withHook({})).toMatchObject({

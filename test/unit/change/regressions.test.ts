@@ -89,6 +89,7 @@ describe('of a server that nothing replaces', () => {
     ['small tuning', lone(quick), lone({ initialDelaySeconds: 3, periodSeconds: 5 }), []],
     ['a new readiness probe', lone(null), late, []],
     ['a new startup probe', lone(quick), lone(quick, { startupProbe }), []],
+    ['a delay that takes the place of a longer startup probe', lone(quick, { startupProbe }), lone({ ...quick, initialDelaySeconds: 9 }), []],
     ["a delay within the base's budget", { ...lone(quick), assert: { outageBudgetMs: 40_000 } }, late, []],
     ['a delay where a replica takes over', { ...lone(quick), elects: true }, { ...late, elects: true }, []],
   ])('%s', (_, base, head, kinds) => {
@@ -101,8 +102,12 @@ describe('of a server that nothing replaces', () => {
     { field: `containers.redis.${name}` },
   ]);
 
+  const withoutConfig = (...conf) => saving(undefined, { keepsData: false, parts: { conf } });
+
   // biome-ignore format: one case in each line
   test.each([
+    ['longer rules in the file, without CONFIG', withoutConfig('save 60 1', 'save 900 1'), withoutConfig('save 60 1', 'save ""', 'save 900 1'), ofArgs, ['loss-larger']],
+    ['one more rule in the file, without CONFIG', withoutConfig('save 60 1'), withoutConfig('save 60 1', 'save 900 1'), ofArgs, []],
     ['a snapshot each day', saving('1 1'), saving('86400 1'), ofArgs, ['loss-larger']],
     ['the loss of the rule for many writes', saving(stock), saving('3600 1'), ofArgs, ['loss-larger']],
     ['a rule that needs many more writes', saving('60 1'), saving('60 10000'), ofArgs, ['loss-larger']],

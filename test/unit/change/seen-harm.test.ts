@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { checkChange } from '../../../src/api.ts';
+import { parseManifests } from '../../../src/kube/manifest-text.ts';
+import { lintObjects } from '../../../src/lint/findings.ts';
 
 /** Goal: harm that the files show blocks, and what lint cannot see is neither new nor cured. */
 
@@ -99,6 +101,8 @@ describe('a new nightly command', () => {
     ["FLUSHALL to the script's variable", 'blocks', [redis()], [redis(), nightly('H=kv; redis-cli -h $H flushall')]],
     ['a FLUSHDB that moves to database 0', 'blocks', [redis(), nightly('redis-cli -h kv -n 2 flushdb')], [redis(), nightly('redis-cli -h kv flushdb')]],
     ['a FLUSHALL that moves to this Redis', 'blocks', [redis(), nightly('redis-cli -h cache.other.svc FLUSHALL')], [redis(), flush]],
+    ['a FLUSHALL that was a comment', 'blocks', [redis(), nightly('# redis-cli -h kv FLUSHALL')], [redis(), flush]],
+    ['FLUSHALL after a # in quotes', 'blocks', [redis()], [redis(), nightly('redis-cli -h kv -a "a #b" FLUSHALL')]],
     ['FLUSHALL in another namespace', 'warns', [redis()], [redis(), nightly('redis-cli -h kv.staging.svc FLUSHALL')]],
     ['FLUSHALL of a scratch server', 'warns', [redis()], [redis(), nightly('redis-cli -h kv --rdb a; redis-cli -p 7000 flushall')]],
     ['a search for FLUSHALL in a reply', 'warns', [redis()], [redis(), nightly('redis-cli -h kv info | grep -i flushall')]],
@@ -111,9 +115,33 @@ describe('a new nightly command', () => {
   ])('%s %s', async (_, outcome, base, head, options = {}) => {
     expect((await check(base, head, options)).said('destructive-command-added')).toEqual([outcome]);
   });
+
+  test.each(['# redis-cli -h kv FLUSHALL', 'redis-cli -h kv BGSAVE  # before any FLUSHALL'])(
+    'is not the comment in %s',
+    async (script) => {
+      const { said } = await check([redis()], [redis(), nightly(script)]);
+      expect(said('destructive-command-added')).toEqual([]);
+    },
+  );
 });
 
 describe("a client's host", () => {
+  // biome-ignore format: one case in each line
+  test.each([
+    ['kv.shop.svc', 'kv.shpo.svc', 'shop', ['error']],
+    ['kv.shop.svc', 'kv.shpo.svc', undefined, ['warning']],
+    ['kv.default.svc', 'kv.shop.svc', 'default', ['warning']],
+    ['kv.shpo.svc', 'kv.shop.svc', 'shop', []],
+    ['kv', 'kv.shop.svc', undefined, []],
+    ['kv.shop.svc', 'kv.shop.svc.cluster.local', undefined, []],
+  ])('from %s to %s, where only the release has namespace %s: %j', (from, to, namespace, expected) => {
+    const side = (host) =>
+      parseManifests([redis(), web(host)].join('---').replaceAll(', namespace: shop', ''), 'all.yaml');
+    const rest = { namespace };
+    const { findings } = lintObjects(side(to), { previous: side(from), hasBase: true, rest, previousRest: rest });
+    expect(findings.filter(({ id }) => id === 'client-host-unknown').map((one) => one.severity)).toEqual(expected);
+  });
+
   const moved = (from, to) => check([redis(), web(from)], [redis(), web(to)]);
 
   test('blocks in a misspelt namespace of a URL that takes its place', async () => {

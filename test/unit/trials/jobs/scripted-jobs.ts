@@ -53,7 +53,7 @@ export function kindOf({ plan, triesRoutes }: Order): string {
   if (triesRoutes) return 'routes';
   if (plan.faults.name === 'upgrade' || plan.faults.steps?.at(-1)?.fault === 'upgrade')
     return 'upgrade';
-  const [own] = /^(base-)?(only|hook)/.exec(basename(plan.reportDir)) ?? [];
+  const [own] = /^(base-)?(only|hook|stop)/.exec(basename(plan.reportDir)) ?? [];
   if (own) return own;
   return /^base(-restart)?(-\d)?$/.test(basename(plan.reportDir)) ? 'control' : 'fresh-install';
 }
