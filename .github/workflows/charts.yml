@@ -34,6 +34,7 @@ jobs:
           - spotahome-operator-sentinel
           - valkey-io-operator-cluster
           - valkey-io-valkey-replicas
+          - valkey-io-valkey-sentinel
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
