@@ -4,6 +4,9 @@ import type { Environment } from './environment.ts';
 import type { HttpService } from './http.ts';
 import { repeat } from './repeat.ts';
 
+/** A connection reaches only one of several API servers, so each round makes many. */
+const apiDials = 10;
+
 /**
  * Without TARGET it listens on the trial's ports. With it, it prints a line for each round, with a
  * digit each for the allowed port, the forbidden one and the API server: 1 if it could connect.
@@ -16,7 +19,9 @@ export async function startPolicyTrial(env: Environment): Promise<HttpService> {
     return { port: allowed, stop: async () => {} };
   }
   return repeat('trial', 50, async () => {
-    const ofApi = dial(api, Number(env.KUBERNETES_SERVICE_PORT));
+    const ofApi = Promise.all(
+      Array.from({ length: apiDials }, () => dial(api, Number(env.KUBERNETES_SERVICE_PORT))),
+    ).then((results) => Math.min(...results));
     const round = await Promise.all([dial(target, allowed), dial(target, forbidden), ofApi]);
     console.log(round.join(''));
   });

@@ -38,6 +38,7 @@ spec:
     metadata: {labels: {app: redis}}
     spec:
       terminationGracePeriodSeconds: 5
+      serviceAccountName: default
       containers:
         - name: redis
           image: redis:8.0

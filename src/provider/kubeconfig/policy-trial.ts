@@ -30,8 +30,8 @@ const trialLabel = 'redis-k8s-chaos/trial';
 const container = 'trial';
 /** For the network plugin to learn of the policy and the pod. */
 const enforcementMs = 15_000;
-/** One connection may fail by chance, and each reaches only one of several API servers. */
-const roundsNeeded = { plain: 2, withApi: 20 };
+/** One connection may fail by chance. A round takes a second where the policy drops packets. */
+const roundsNeeded = 2;
 
 /** Node starts too slowly to see a pod's first moment, so a shell dials before it and prints as a round does. */
 function diallingFirst(pod: KubeObject): KubeObject {
@@ -130,16 +130,15 @@ export async function judgeTrial(
   let rounds: readonly string[] = [];
   const leaks = (round: string): boolean => round[1] === '1';
   const holds = (round: string): boolean => round.startsWith(needsApi ? '101' : '10');
-  const needed = needsApi ? roundsNeeded.withApi : roundsNeeded.plain;
   const wait = { what: 'a trial policy to hold', timeoutMs: enforcementMs, everyMs: 250 };
   const hasLapsed = await waitFor({ ...wait, signal, clock }, async () => {
     rounds = (await readLog()).match(/^[01]{3}$/gm) ?? [];
-    return rounds.slice(-needed).filter(holds).length === needed
+    return rounds.slice(-roundsNeeded).filter(holds).length === roundsNeeded
       ? { done: true, value: rounds.some(leaks) }
       : { done: false, seen: rounds.at(-1) ?? 'nothing' };
   }).catch((error: unknown) => {
     if (!(error instanceof DeadlineError)) throw error;
-    const last = rounds.slice(-needed);
+    const last = rounds.slice(-roundsNeeded);
     if (last.some(leaks))
       throw unconfinable(
         'the cluster let a connection through that a trial NetworkPolicy forbids, so it enforces none, or another policy allows more',

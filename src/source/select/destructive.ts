@@ -70,9 +70,9 @@ export function destructiveWorkloads(source: SplitSource): readonly DestructiveW
   });
 }
 
-/** Without the comments that follow a command. A `#` in quotes or within a word begins none. */
+/** Without the comments after commands. A `#` before a word may be a password's or Lua's, so it stays. */
 function codeOf(script: string): string {
-  return script.replaceAll(/("(?:\\.|[^"\\\n])*"|'[^'\n]*')|[ \t]#.*/g, '$1');
+  return script.replaceAll(/("(?:\\.|[^"\\\n])*"|'[^'\n]*')|[ \t;]#[ \t].*/g, '$1');
 }
 
 function clientCalls(script: string): readonly string[] {

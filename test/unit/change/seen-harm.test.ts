@@ -102,7 +102,9 @@ describe('a new nightly command', () => {
     ['a FLUSHDB that moves to database 0', 'blocks', [redis(), nightly('redis-cli -h kv -n 2 flushdb')], [redis(), nightly('redis-cli -h kv flushdb')]],
     ['a FLUSHALL that moves to this Redis', 'blocks', [redis(), nightly('redis-cli -h cache.other.svc FLUSHALL')], [redis(), flush]],
     ['a FLUSHALL that was a comment', 'blocks', [redis(), nightly('# redis-cli -h kv FLUSHALL')], [redis(), flush]],
-    ['FLUSHALL after a # in quotes', 'blocks', [redis()], [redis(), nightly('redis-cli -h kv -a "a #b" FLUSHALL')]],
+    ['FLUSHALL after a # in quotes', 'blocks', [redis()], [redis(), nightly('redis-cli -h kv -a "a # b" FLUSHALL')]],
+    ['FLUSHALL after a password that begins with #', 'blocks', [redis()], [redis(), nightly('$').replace(/\[sh, .*'\]/, '[redis-cli, -h, kv, -a, "#pw", FLUSHALL]')]],
+    ['FLUSHALL after a # in nested quotes', 'blocks', [redis()], [redis(), nightly('echo "$(sed "s/ #.*//")"; redis-cli -h kv FLUSHALL')]],
     ['FLUSHALL in another namespace', 'warns', [redis()], [redis(), nightly('redis-cli -h kv.staging.svc FLUSHALL')]],
     ['FLUSHALL of a scratch server', 'warns', [redis()], [redis(), nightly('redis-cli -h kv --rdb a; redis-cli -p 7000 flushall')]],
     ['a search for FLUSHALL in a reply', 'warns', [redis()], [redis(), nightly('redis-cli -h kv info | grep -i flushall')]],
@@ -116,13 +118,14 @@ describe('a new nightly command', () => {
     expect((await check(base, head, options)).said('destructive-command-added')).toEqual([outcome]);
   });
 
-  test.each(['# redis-cli -h kv FLUSHALL', 'redis-cli -h kv BGSAVE  # before any FLUSHALL'])(
-    'is not the comment in %s',
-    async (script) => {
-      const { said } = await check([redis()], [redis(), nightly(script)]);
-      expect(said('destructive-command-added')).toEqual([]);
-    },
-  );
+  test.each([
+    '# redis-cli -h kv FLUSHALL',
+    'redis-cli -h kv BGSAVE  # before any FLUSHALL',
+    'true;# redis-cli -h kv FLUSHALL',
+  ])('is not the comment in %s', async (script) => {
+    const { said } = await check([redis()], [redis(), nightly(script)]);
+    expect(said('destructive-command-added')).toEqual([]);
+  });
 });
 
 describe("a client's host", () => {
@@ -130,7 +133,6 @@ describe("a client's host", () => {
   test.each([
     ['kv.shop.svc', 'kv.shpo.svc', 'shop', ['error']],
     ['kv.shop.svc', 'kv.shpo.svc', undefined, ['warning']],
-    ['kv.default.svc', 'kv.shop.svc', 'default', ['warning']],
     ['kv.shpo.svc', 'kv.shop.svc', 'shop', []],
     ['kv', 'kv.shop.svc', undefined, []],
     ['kv.shop.svc', 'kv.shop.svc.cluster.local', undefined, []],

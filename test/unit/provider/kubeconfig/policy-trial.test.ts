@@ -13,12 +13,10 @@ function judged(rounds: string, needsApi = false) {
   return judgeTrial(log, needsApi, new AbortController().signal, clock);
 }
 
-const series = '101 '.repeat(20).trim();
-
 test.each([
-  [series, true, false],
+  ['101 101', true, false],
   ['000 100 100', false, false],
-  [`000 111 ${series}`, true, true],
+  ['000 111 101 101', true, true],
 ])('the rounds %s prove the policy', async (rounds, needsApi, hasLapsed) => {
   expect(await judged(rounds, needsApi)).toBe(hasLapsed);
 });
@@ -30,7 +28,7 @@ test.each([
   ['001 001', false, 'proves nothing'],
   ['', false, 'proves nothing'],
   ['100 100', true, 'off from the API server'],
-  ['100 101 100 101 101', true, 'off from the API server'],
+  ['101 100 101', true, 'off from the API server'],
 ])('the rounds "%s" end the run, with the way out', async (rounds, needsApi, why) => {
   const error = await judged(rounds, needsApi).catch((thrown: unknown) => thrown);
   expect(error).toBeInstanceOf(InfrastructureError);
