@@ -1923,6 +1923,7 @@ export type Report = {
           readonly place: string;
           readonly index: number;
         };
+        readonly sentinelUser?: string | undefined;
       };
       readonly tls?: null | undefined | {
         readonly kind: "auto";
@@ -2114,6 +2115,7 @@ export type Report = {
             readonly place: string;
             readonly index: number;
           };
+          readonly sentinelUser?: string | undefined;
         };
       };
       readonly operator?: null | string | undefined;

@@ -737,11 +737,11 @@ request4,response);sendText(response,404,`there are: ${Object.keys(routes).join(
 await removeKeys(),await data.stop(servers.masters()),await service.stop(0,graceMs2)}}}function sequence(request4,lastSeq){let text2=new URL(request4.url??"/","\
 http://observer").searchParams.get("from")??"1",from=Number(text2);if(/^\d+$/.test(text2)&&from>=1&&from<=lastSeq+1)return from;throw new UsageError(`from must \
 be 1..${lastSeq+1}, not '${text2}'; did the observer restart?`)}var import_node_net3=require("node:net");var trialPorts={allowed:8080,forbidden:8081};function repeat(name,everyMs5,look){let stopped=!1;return(async()=>{for(;!stopped;)await look().catch(error2=>console.error(`${name}: ${describeError(error2)}`)),
-await systemClock.sleep(everyMs5)})(),{port:0,stop:async()=>{stopped=!0}}}async function startPolicyTrial(env){let{allowed,forbidden}=trialPorts,{TARGET:target,KUBERNETES_SERVICE_HOST:api=""}=env;if(!target){for(let port of[forbidden,
-allowed])(0,import_node_net3.createServer)(one2=>one2.destroy()).listen(port);return{port:allowed,stop:async()=>{}}}return repeat("trial",50,async()=>{let ofApi=dial(
-api,Number(env.KUBERNETES_SERVICE_PORT)),round=await Promise.all([dial(target,allowed),dial(target,forbidden),ofApi]);console.log(round.join(""))})}function dial(host,port){
-let socket=(0,import_node_net3.connect)({host,port,timeout:1e3});return new Promise(done=>{socket.on("connect",()=>done(1)),socket.on("error",()=>done(0)).on("t\
-imeout",()=>done(0))}).finally(()=>socket.destroy())}var import_node_http5=require("node:http"),import_node_net4=require("node:net");function isRedirect({status=0}){return status>=300&&status<400&&status!==304}function answerText({status,location}){return`status ${status}${location===void 0?"":
+await systemClock.sleep(everyMs5)})(),{port:0,stop:async()=>{stopped=!0}}}var apiDials=10;async function startPolicyTrial(env){let{allowed,forbidden}=trialPorts,{TARGET:target,KUBERNETES_SERVICE_HOST:api=""}=env;if(!target){for(let port of[
+forbidden,allowed])(0,import_node_net3.createServer)(one2=>one2.destroy()).listen(port);return{port:allowed,stop:async()=>{}}}return repeat("trial",50,async()=>{
+let ofApi=Promise.all(Array.from({length:apiDials},()=>dial(api,Number(env.KUBERNETES_SERVICE_PORT)))).then(results=>Math.min(...results)),round=await Promise.all(
+[dial(target,allowed),dial(target,forbidden),ofApi]);console.log(round.join(""))})}function dial(host,port){let socket=(0,import_node_net3.connect)({host,port,timeout:1e3});
+return new Promise(done=>{socket.on("connect",()=>done(1)),socket.on("error",()=>done(0)).on("timeout",()=>done(0))}).finally(()=>socket.destroy())}var import_node_http5=require("node:http"),import_node_net4=require("node:net");function isRedirect({status=0}){return status>=300&&status<400&&status!==304}function answerText({status,location}){return`status ${status}${location===void 0?"":
 ` (a redirect to ${location})`}`}var timeoutHeader="x-rkc-timeout-ms";var proberPort=8080;function requestVariable(index){return`RKC_PROBE_${index}`}var maxBodyBytes=1024*1024,outputBytes=32*1024;function startProber(env,host){let hasToken=tokenCheck(
 env.RKC_TOKEN),hasProberToken=tokenCheck(env.RKC_PROBER_TOKEN);return serveHttp(async(incoming,response)=>{if(incoming.url==="/healthz")return sendText(response,
 200,`ok
