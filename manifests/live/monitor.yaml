@@ -82,7 +82,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: monitor
-          image: ghcr.io/org/redis-k8s-chaos:1.9.0
+          image: ghcr.io/org/redis-k8s-chaos:1.10.0
           args:
             - lint
             - --live
